@@ -13,21 +13,29 @@ from mulin.core.people.models import Person
 def waiting_for(person: Person, now: datetime) -> list[str]:
     """As it would be read out at that moment."""
     return [
-        row.text for row in kinds.reword(Notification.objects.filter(person=person, done_at=None).order_by("pk"), now)
+        row.text
+        for row in kinds.refresh_notification_wording(
+            Notification.objects.filter(person=person, done_at=None).order_by("pk"), now
+        )
     ]
 
 
 def ring(person: Person, now: datetime) -> list[str]:
     """Tell her all that waits, and return it."""
     texts = waiting_for(person, now)
-    hearing.record_said(Notification.objects.filter(person=person), outcome="told", by_ref="login:worker", now=now)
+    hearing.mark_pending_as_delivered(
+        Notification.objects.filter(person=person), outcome="told", by_ref="login:worker", now=now
+    )
     return texts
 
 
 def ring_everybody(now: datetime) -> None:
-    hearing.record_said(Notification.objects.all(), outcome="told", by_ref="login:worker", now=now)
+    hearing.mark_pending_as_delivered(Notification.objects.all(), outcome="told", by_ref="login:worker", now=now)
 
 
 def read_call_list(worker: Viewer, now: datetime) -> list[tuple[str, str]]:
     """The names and words on a worker's list, sorted."""
-    return sorted((line.contact.name, line.words) for line in queries.lines(list(queries.waiting(worker)), worker, now))
+    return sorted(
+        (line.contact.name, line.words)
+        for line in queries.build_recipient_rows(list(queries.list_waiting_recipients(worker)), worker, now)
+    )

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from mulin.core.places.grids import build_grid_key
+from mulin.core.places.grids import normalize_grid_name
 from mulin.core.places.models import Grid, GridPlace, Place
 from tests.roll import Roll
 
 
 def add_grid(community: Place, name: str, *places: Place, **more: str) -> Grid:
     grid = Grid.objects.create(
-        community=community, place_path=community.path, name=name, name_key=build_grid_key(name), **more
+        community=community, place_path=community.path, name=name, name_key=normalize_grid_name(name), **more
     )
     GridPlace.objects.bulk_create(GridPlace(grid=grid, place=place) for place in places)
     return grid

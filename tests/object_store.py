@@ -38,7 +38,7 @@ def make_bucket(endpoint: str) -> dict[str, str]:
     values = {"ENDPOINT": endpoint, "BUCKET": uuid.uuid4().hex, "PREFIX": "a", "ACCESS_KEY": "k", "SECRET_KEY": "s"}
     variables = {f"MULIN_S3_{name}": value for name, value in values.items()}
     with use(variables):
-        storage.get_backend().bucket.create()  # type: ignore[attr-defined]
+        storage.get_storage_backend().bucket.create()  # type: ignore[attr-defined]
     return variables
 
 

@@ -9,8 +9,8 @@ from mulin.core.groups.models import Group, Membership
 from mulin.core.people import encryption, search
 from mulin.core.people.models import Household, IdentityNumber, Mark, Person
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key
-from mulin.core.typed.identity_numbers import compute_check_digit
+from mulin.core.places.normal import build_name_key
+from mulin.core.typed.identity_numbers import compute_identity_check_digit
 from tests.world import NOON, World
 
 DAY = date(2026, 6, 30)  # the day that ages are counted to: `lu` turns 80 on it, `gu` the day after
@@ -49,7 +49,7 @@ class Roll:
 
 
 def _place(kind: str, code: str, name: str, parent: Place) -> Place:
-    known = {"kind": kind, "code": code, "name": name, "name_key": name_key(name), "parent": parent}
+    known = {"kind": kind, "code": code, "name": name, "name_key": build_name_key(name), "parent": parent}
     return Place.objects.get_or_create(path=f"{parent.path}{code}/", defaults=known)[0]
 
 
@@ -83,7 +83,7 @@ def build_roll(world: World) -> Roll:
             household = Household.objects.get_or_create(door=place, label="")[0]
         person = roll.people[key] = Person.objects.create(
             name=name,
-            name_key=name_key(name),
+            name_key=build_name_key(name),
             place=place,
             place_path=place.path,
             household=household,
@@ -95,17 +95,22 @@ def build_roll(world: World) -> Roll:
             left_on=LEFT.get(key),
             added_at=NOON,
         )
-        search.name(person)
+        search.index_person(person)
         if serial != "-":
             first = f"990101{born.replace('-', '')}{serial}"
-            roll.numbers[key] = first + compute_check_digit(first)
+            roll.numbers[key] = first + compute_identity_check_digit(first)
             row = IdentityNumber(person=person, recorded_at=NOON, recorded_by="system")
-            encryption.encrypt(row, roll.numbers[key]).save()
+            encryption.encrypt_identity_number(row, roll.numbers[key]).save()
         if marks != "-":
             _add_marks(person, marks)
     name = "桂花新村社区党支部"
     branch = Group.objects.create(
-        key="gh-branch", kind="branch", name=name, name_key=name_key(name), place=world.gh, place_path=world.gh.path
+        key="gh-branch",
+        kind="branch",
+        name=name,
+        name_key=build_name_key(name),
+        place=world.gh,
+        place_path=world.gh.path,
     )
     Membership.objects.create(group=branch, person=roll["lu"], starts_on=date(2020, 1, 1))
     return roll

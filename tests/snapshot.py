@@ -37,7 +37,7 @@ class _Rows:
         self.kept = {name: self._copied(name) for name in self._with_rows()}
 
     def restore(self) -> None:
-        appendonly.remove()
+        appendonly.remove_append_only_triggers()
         try:
             with transaction.atomic(), self._cursor() as cursor:
                 for name in self._with_rows():
@@ -46,7 +46,7 @@ class _Rows:
                     with cursor.copy(self._copy(name, columns, "FROM STDIN")) as stream:
                         stream.write(rows)
         finally:
-            appendonly.install()
+            appendonly.install_append_only_triggers()
 
     def _with_rows(self) -> list[str]:
         with self._cursor() as cursor:  # planning a look at all tables costs more than the rest of a restore

@@ -34,7 +34,7 @@ from mulin.core import gate
 from mulin.core.access import entry_text as access_entry_text
 from mulin.core.meetings import entry_text as meetings_entry_text
 from mulin.core.people import life_events, merging
-from mulin.core.people.life_events import Back, Gone, Merged
+from mulin.core.people.life_events import OnDeparture, OnMerge, OnUndo
 from mulin.core.people.models import Person
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -228,20 +228,20 @@ def test_every_foreign_key_to_a_person_says_what_life_events_do() -> None:
         for field in model._meta.concrete_fields
         if field.is_relation and field.related_model is Person
     }
-    said = [link.key for link in life_events.list_links()]
+    said = [link.key for link in life_events.list_person_links()]
     assert not pointing - set(said), "declare it in the package's life_events.py; see docs/life-events.md"
     assert sorted(said) == sorted(pointing), "a link is declared twice, or points at nobody"
 
 
 def test_what_a_link_declares_can_be_undone_and_verified() -> None:
-    left_behind = {key for part in merging.parts() for key in part.stays}
-    for link in life_events.list_links():
-        ends = Gone.ENDS in (link.left, link.died)
+    left_behind = {key for part in merging.list_merge_rules() for key in part.stays}
+    for link in life_events.list_person_links():
+        ends = OnDeparture.ENDS in (link.left, link.died)
         assert link.why, link.key
-        assert (link.back is Back.RESTORED) == ends, link.key
+        assert (link.back is OnUndo.RESTORED) == ends, link.key
         assert link.running or not (ends or link.once), link.key
-        assert link.died is Gone.ENDS or not ends, link.key
-        assert (link.merged is Merged.STAYS) == (link.key in left_behind), link.key
+        assert link.died is OnDeparture.ENDS or not ends, link.key
+        assert (link.merged is OnMerge.STAYS) == (link.key in left_behind), link.key
 
 
 def test_every_core_noun_is_in_the_order() -> None:
@@ -272,7 +272,7 @@ def test_no_template_carries_a_style_attribute() -> None:
 
 
 def test_every_model_has_a_policy_or_a_reason() -> None:
-    covered = {model._meta.label for model in gate.policies()}
+    covered = {model._meta.label for model in gate.get_registered_policies()}
     known = {model._meta.label for model in own_models()}
     assert not known - covered - set(NO_POLICY), "a model without a policy and without a reason"
     assert not covered & set(NO_POLICY), "a reason for a model that has a policy"
@@ -348,8 +348,8 @@ def test_the_reference_lists_every_verb_of_the_register() -> None:
         *timeline._TELL,
         *entry_text.TELL,
         *brief_entry_text.TELL,
-        *meetings_entry_text._TELL,
-        *access_entry_text._TELL,
+        *meetings_entry_text._ENTRY_DESCRIBERS,
+        *access_entry_text._SENTENCES,
     }
     verbs |= {*deliberation_entry_text.TELL, *nearby_entry_text.TELL, *care_entry_text.TELL, *press_entry_text.TELL}
     verbs |= press_methods.TELL.keys()

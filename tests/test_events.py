@@ -67,5 +67,5 @@ def test_no_line_is_about_an_event_that_does_not_exist() -> None:
 @pytest.mark.parametrize("event", EVENTS)
 def test_exactly_the_handlers_of_the_table_listen(event: str) -> None:
     named = {handler(line) for line in lines() if line.event == event and line.handler}
-    assert named == set(events.handlers(EVENTS[event]))
+    assert named == set(events.list_event_handlers(EVENTS[event]))
     assert all(line.app in line.handler for line in lines() if line.handler)

@@ -26,7 +26,7 @@ def test_the_index_lists_every_page() -> None:
 def test_the_guides_name_every_menu_entry() -> None:
     guides = "".join(page.read_text(encoding="utf-8") for page in (DOCS / "guide").glob("*.md"))
     with translation.override("zh-hans"):
-        assert not [str(entry.title) for entry in menu.entries() if str(entry.title) not in guides]
+        assert not [str(entry.title) for entry in menu.list_menu_entries() if str(entry.title) not in guides]
 
 
 def test_every_make_target_in_the_manual_exists() -> None:

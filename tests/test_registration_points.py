@@ -17,7 +17,7 @@ from mulin.portal.api import declaring
 from tests.test_architecture import ROOT, SOURCE, sources
 
 PAGE = ROOT / "docs" / "registration-points.md"
-OTHERWISE_NAMED = (events.subscribe, declaring.endpoint)  # the usual name for events, and a decorator
+OTHERWISE_NAMED = (events.subscribe, declaring.api_endpoint)  # the usual name for events, and a decorator
 MUTATORS = frozenset(
     ["add", "append", "clear", "discard", "extend", "insert", "pop", "remove", "setdefault", "sort", "update"]
 )

@@ -8,7 +8,7 @@ from typing import Any
 from mulin.core.gate import SYSTEM
 from mulin.core.places import walking
 from mulin.core.places.models import Facility, Kind, Place, Survey
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 from mulin.engines import reach
 from tests.world import NOON
 
@@ -26,7 +26,7 @@ def house(community: Place, number: str, east: int, north: int = 10) -> Place:
     row, _new = Place.objects.update_or_create(
         path=path,
         defaults={
-            "kind": Kind.BUILDING, "code": number, "parent": community, "name": name, "name_key": name_key(name),
+            "kind": Kind.BUILDING, "code": number, "parent": community, "name": name, "name_key": build_name_key(name),
             **at(east, north),
         },
     )  # fmt: skip
@@ -55,7 +55,12 @@ def survey() -> None:
         ],
     )
     Survey.objects.create(
-        source="走过一遍", ways=3, data=walking.pack(raw), added_by=SYSTEM.ref, added_at=NOON, credit="© 试一试"
+        source="走过一遍",
+        ways=3,
+        data=walking.serialize_walking_network(raw),
+        added_by=SYSTEM.ref,
+        added_at=NOON,
+        credit="© 试一试",
     )
 
 
@@ -68,5 +73,5 @@ def build(community: Place) -> Place:
     facility("pharmacy", "桂花药店", 620, 45, hours="Mo-Fr 08:00-20:00", step_free="yes")
     facility("clinic", "卫生服务站", 1500)
     facility("canteen", "老年食堂", 450, step_free="no")
-    walking.changed()
+    walking.invalidate_walking_map()
     return home

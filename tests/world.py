@@ -11,12 +11,12 @@ from PIL import Image
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login
 from mulin.core.gate import Grant, Viewer
-from mulin.core.groups.models import Group, Kind, Level
+from mulin.core.groups.models import EscalationLevel, Group, GroupKind
 from mulin.core.people import search
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 
 NOON = datetime(2026, 3, 2, 4, 0, tzinfo=UTC)  # a Monday, 12:00 in Shanghai
 
@@ -27,7 +27,7 @@ def _place(kind: str, code: str, name: str, parent: Place | None, **more: object
         code=code,
         path=f"{parent.path if parent else ''}{code}/",
         name=name,
-        name_key=name_key(name),
+        name_key=build_name_key(name),
         parent=parent,
         **more,
     )
@@ -38,7 +38,7 @@ def _group(key: str, kind: str, name: str, place: Place, level: int) -> Group:
         key=key,
         kind=kind,
         name=name,
-        name_key=name_key(name),
+        name_key=build_name_key(name),
         place=place,
         place_path=place.path,
         answers=True,
@@ -90,7 +90,7 @@ def _person(name: str, door: Place, year: int) -> Person:
     household = Household.objects.create(door=door)
     person = Person.objects.create(
         name=name,
-        name_key=name_key(name),
+        name_key=build_name_key(name),
         household=household,
         place=door,
         place_path=door.path,
@@ -98,7 +98,7 @@ def _person(name: str, door: Place, year: int) -> Person:
         birth_year=year,
         added_at=NOON,
     )
-    search.name(person)
+    search.index_person(person)
     return person
 
 
@@ -110,11 +110,11 @@ def build() -> World:
     building = _place(PlaceKind.BUILDING, "3", "3 幢", gh)
     door = _place(PlaceKind.DOOR, "201", "3 幢 201", building)
     other_door = _place(PlaceKind.DOOR, "202", "3 幢 202", building)
-    office = _group("street:office", Kind.OFFICE, "街道办事处", street, Level.STREET)
-    committee = _group("GH:committee", Kind.COMMITTEE, "桂花新村居委会", gh, Level.COMMUNITY)
-    _group("YX:committee", Kind.COMMITTEE, "银杏里居委会", yx, Level.COMMUNITY)
-    property_unit = _group("GH:property", Kind.PROPERTY, "桂花新村物业", gh, Level.UNIT)
-    water = _group("street:water", Kind.UNIT, "自来水营业所", street, Level.UNIT)
+    office = _group("street:office", GroupKind.OFFICE, "街道办事处", street, EscalationLevel.STREET)
+    committee = _group("GH:committee", GroupKind.COMMITTEE, "桂花新村居委会", gh, EscalationLevel.COMMUNITY)
+    _group("YX:committee", GroupKind.COMMITTEE, "银杏里居委会", yx, EscalationLevel.COMMUNITY)
+    property_unit = _group("GH:property", GroupKind.PROPERTY, "桂花新村物业", gh, EscalationLevel.UNIT)
+    water = _group("street:water", GroupKind.UNIT, "自来水营业所", street, EscalationLevel.UNIT)
     return World(
         street=street,
         gh=gh,

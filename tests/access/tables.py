@@ -90,7 +90,7 @@ class Table:
     def _ask(self, kind: str, word: str, viewer: Viewer, rows: Rows) -> set[str]:
         """The names of the rows for which the viewer gets a yes."""
         if kind == "may":
-            return {name for name, row in rows.items() if gate.may(viewer, word, row)}
+            return {name for name, row in rows.items() if gate.has_permission(viewer, word, row)}
         if kind == "check":
             return {name for name, row in rows.items() if _unless_404(self.functions[word], viewer, row)}
         if kind == "query":
@@ -109,7 +109,7 @@ def _unless_404(function: Callable[..., Any], *arguments: object) -> Any:
 def _find_visible(model: type[Model], purpose: str, viewer: Viewer, rows: Rows) -> list[str]:
     names = {row.pk: name for name, row in rows.items() if type(row) is model}
     offered = model._default_manager.filter(pk__in=list(names))
-    shown = gate.visible(offered, viewer, purpose)
+    shown = gate.filter_visible(offered, viewer, purpose)
     keys = list(names if shown is offered else shown.values_list("pk", flat=True))
     assert len(keys) == len(names.keys() & keys), f"{purpose} gives a row twice, or one that was not offered"
     return [names[key] for key in keys]

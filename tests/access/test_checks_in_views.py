@@ -14,7 +14,7 @@ from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.core import gate
 from mulin.core.access.models import Login
 from mulin.core.groups.models import Group
-from mulin.core.meetings.actions import open_meeting
+from mulin.core.meetings.actions import create_meeting
 from mulin.core.meetings.models import Meeting
 from mulin.core.people.models import Consent, DataRequest, Delegation, Person
 from mulin.core.places.models import Facility, Place
@@ -184,7 +184,7 @@ def test_photo_of_a_voice(town):
     def add_photo(state, undone_at=None):
         voice = town.make(Voice, speaker=town.resident, state=state)
         town.make(VoiceLink, voice=voice, matter=matter, undone_at=undone_at)
-        return attachments.keep(voice.thread, photo(), role="said", audience=Attachment.STAFF, now=NOW)
+        return attachments.create_attachment(voice.thread, photo(), role="said", audience=Attachment.STAFF, now=NOW)
 
     rows = {state: add_photo(state) for state in ("linked", "withdrawn", "mistake")}
     return rows | {"unlinked": add_photo("waiting", undone_at=NOW)}
@@ -241,10 +241,10 @@ def test_printed_list_of_members(town):
 )
 def test_pages_of_a_public_meeting(town):
     add_names(town)
-    meeting = open_meeting(
+    meeting = create_meeting(
         title="停车", kind=Meeting.Kind.COUNCIL, place=town.here, by=town.viewers["secretary"], now=NOW
     )
-    assert gate.may(town.viewers["other_secretary"], "read", Meeting.objects.get())
+    assert gate.has_permission(town.viewers["other_secretary"], "read", Meeting.objects.get())
     return {"here": meeting}
 
 

@@ -34,13 +34,15 @@ def asked() -> dict[type[Model], set[Question]]:
 
 
 def test_every_policy_has_a_table_for_seeing_and_for_doing(asked):
-    kinds = {model._meta.label: {kind for kind, _word in asked[model]} for model in gate.policies()}
+    kinds = {model._meta.label: {kind for kind, _word in asked[model]} for model in gate.get_registered_policies()}
     assert len(kinds) > 90
     assert [label for label, found in kinds.items() if not found >= {"visible", "may"}] == []
 
 
 def test_every_purpose_and_verb_that_a_policy_names_is_in_its_table(asked):
-    named = {(model, case) for model, policy in gate.policies().items() for case in find_special_cases(policy)}
+    named = {
+        (model, case) for model, policy in gate.get_registered_policies().items() for case in find_special_cases(policy)
+    }
     assert (Visit, ("visible", "confirm")) in named
     assert sorted((model._meta.label, *case) for model, case in named if case not in asked[model]) == []
 

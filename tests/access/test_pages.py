@@ -11,7 +11,7 @@ from django.http import Http404
 from django.test import RequestFactory
 from django.urls import URLResolver, get_resolver
 
-from mulin.core.pages import View, opens, page
+from mulin.core.pages import View, declare_page_access, may_open_url
 from tests.access.tables import parse_roles
 from tests.access.town import ROLES, Town
 
@@ -113,7 +113,7 @@ def test_every_view_admits_its_audience_and_turns_away_the_others(db):
 
 
 def test_a_link_is_offered_only_to_whom_its_page_admits(db):
-    admitted = {role for role, viewer in Town().viewers.items() if opens("/desk/logins/?kind=unit", viewer)}
+    admitted = {role for role, viewer in Town().viewers.items() if may_open_url("/desk/logins/?kind=unit", viewer)}
     assert admitted == {"steward", "local_steward"}
 
 
@@ -121,4 +121,4 @@ def test_a_page_that_names_no_audience_admits_nobody(db):
     request = RequestFactory().get("/")
     request.viewer = Town().viewers["office"]
     with pytest.raises(Http404):
-        page()(lambda _request: pytest.fail("the view ran"))(request)
+        declare_page_access()(lambda _request: pytest.fail("the view ran"))(request)

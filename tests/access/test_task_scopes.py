@@ -32,7 +32,7 @@ WHOLE_STREET = {
 }
 
 
-def is_narrowed(kind: owed.Kind) -> bool:
+def is_narrowed(kind: owed.TaskType) -> bool:
     try:
         _sql, values = kind.rows(VIEWER, NOON).query.sql_with_params()
     except EmptyResultSet:
@@ -42,4 +42,4 @@ def is_narrowed(kind: owed.Kind) -> bool:
 
 @pytest.mark.django_db
 def test_only_tasks_of_the_whole_street_ignore_where_the_viewer_works() -> None:
-    assert {kind.name: kind.verb for kind in owed.kinds() if not is_narrowed(kind)} == WHOLE_STREET
+    assert {kind.name: kind.verb for kind in owed.list_task_types() if not is_narrowed(kind)} == WHOLE_STREET

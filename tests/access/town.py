@@ -1,6 +1,6 @@
 """The sub-district of the access tables, with one viewer for each role.
 
-Every viewer with a login comes from `viewer_of`, over real grants, offices and pairs. Some of these begin or end today
+Every viewer with a login comes from `build_login_viewer`, over real grants, offices and pairs. Some of these begin or end today
 or ended yesterday, so a wrong comparison of dates changes the tables too.
 """
 
@@ -16,12 +16,12 @@ from django.db import models
 
 from mulin.apps.care.models import Helper, Pair
 from mulin.core.access.models import Login, RoleGrant
-from mulin.core.access.viewers import viewer_of
-from mulin.core.gate import PASSER_BY, SYSTEM, Viewer
+from mulin.core.access.viewers import build_login_viewer
+from mulin.core.gate import ANONYMOUS, SYSTEM, Viewer
 from mulin.core.groups.models import Group, Office
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 
 NOW = datetime(2026, 3, 2, 7, 0, tzinfo=ZoneInfo("Asia/Shanghai"))  # in UTC it is still the day before
 TODAY = date(2026, 3, 2)
@@ -76,8 +76,8 @@ class Town:
         self._add_residents()
         self._add_offices_and_pairs()
         self._add_staff()
-        self.viewers = {role: viewer_of(login, today=TODAY) for role, login in self.logins.items()}
-        self.viewers |= {"passer_by": PASSER_BY, "slip_holder": Viewer(slips=frozenset({SLIP})), "system": SYSTEM}
+        self.viewers = {role: build_login_viewer(login, today=TODAY) for role, login in self.logins.items()}
+        self.viewers |= {"passer_by": ANONYMOUS, "slip_holder": Viewer(slips=frozenset({SLIP})), "system": SYSTEM}
         assert self.viewers.keys() == ROLES.keys()
 
     @property
@@ -122,7 +122,9 @@ class Town:
         else:
             door = self.add_place("door", str(next(self._serial)), at or self.building)
             household = Household.objects.create(door=door)
-        return self.make(Person, name=name, name_key=name_key(name), household=household, place=household.door, **more)
+        return self.make(
+            Person, name=name, name_key=build_name_key(name), household=household, place=household.door, **more
+        )
 
     def add_pair(self, helper: Person, person: Person, state: str, **more: Any) -> Pair:
         if state != "proposed":
@@ -135,13 +137,13 @@ class Town:
     def add_role(self, role: str, granted: str, place: Place) -> None:
         """Give one of the staff a further role."""
         RoleGrant.objects.create(login=self.logins[role], role=granted, place=place, starts_on=LONG_AGO)
-        self.viewers[role] = viewer_of(self.logins[role], today=TODAY)
+        self.viewers[role] = build_login_viewer(self.logins[role], today=TODAY)
 
     def link_resident(self, role: str, person: Person) -> None:
         """Say who one of the staff is at home."""
         self.logins[role].resident = person
         self.logins[role].save()
-        self.viewers[role] = viewer_of(self.logins[role], today=TODAY)
+        self.viewers[role] = build_login_viewer(self.logins[role], today=TODAY)
 
     def _add_login(self, role: str, kind: str, **more: Any) -> Login:
         self.logins[role] = self.make(Login, username=role, display_name=role, kind=kind, **more)

@@ -22,14 +22,14 @@ from itertools import product
 from types import ModuleType
 from typing import Any
 
-from mulin.core.access.capabilities import VERBS
+from mulin.core.access.capabilities import PERMISSIONS
 from mulin.core.gate import Grant, Viewer
 
 Action = Callable[..., Any]
 
 STREET, HERE, ELSEWHERE = "BG/", "BG/GH/", "BG/YX/"  # of tests/world.py; every scenario plays in HERE
 SIGNED_IN = "signed in"
-EVERY_VERB = tuple(Grant(verb, path) for verb in VERBS for path in (STREET, HERE))
+EVERY_VERB = tuple(Grant(verb, path) for verb in PERMISSIONS for path in (STREET, HERE))
 TOO_NARROW = {"": (ELSEWHERE,), "at street": (HERE, ELSEWHERE), "anywhere": (), "elsewhere": (HERE,)}
 
 
@@ -120,7 +120,7 @@ def _parse_way(text: str) -> Way:
     for term in text.split(" and "):
         name, _, where = term.partition(" ")
         if "." in name:
-            assert name in VERBS, f"{name} is no verb"
+            assert name in PERMISSIONS, f"{name} is no verb"
             assert where in TOO_NARROW, f"{where} is no place"
             verbs.append(Verb(name, where))
         else:

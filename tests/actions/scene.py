@@ -21,12 +21,12 @@ from django.http import Http404
 from django.test import override_settings
 from django.utils import timezone
 
-from mulin.core.gate import PASSER_BY, SYSTEM, Viewer
+from mulin.core.gate import ANONYMOUS, SYSTEM, Viewer
 from mulin.core.groups.models import Group
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests import world
 from tests.actions.lines import EVERY_VERB, Action, Line
@@ -54,7 +54,7 @@ class Scene:
         self._staff = town.stranger
         other_units = {str(town.water.uuid), str(Group.objects.get(key="YX:committee").uuid)}
         self._parties = {
-            "passer-by": PASSER_BY,
+            "passer-by": ANONYMOUS,
             "neighbour": replace(resident(self.person("邻居老孙")), home=town.gh.path),
             "other unit": replace(town.water_unit, groups=frozenset(other_units)),
         }
@@ -63,7 +63,7 @@ class Scene:
 
     @property
     def today(self) -> date:
-        return local_day(self.now)
+        return to_local_date(self.now)
 
     @property
     def system(self) -> dict[str, Any]:

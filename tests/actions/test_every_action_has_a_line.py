@@ -71,8 +71,8 @@ def test_the_source_is_searched_for_all_kinds_of_actions() -> None:
         "mulin.apps.sharing.actions.lending.lend",
         "mulin.apps.mediation.actions.sign",
         "mulin.core.access.actions.roles.grant_role",
-        "mulin.core.jobs.ask",
-        "mulin.core.notifications.following.follow",
+        "mulin.core.jobs.enqueue_job",
+        "mulin.core.notifications.following.follow_thread",
     }
 
 

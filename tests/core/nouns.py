@@ -14,10 +14,9 @@ from mulin.core.access.actions import grant_role
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM, Grant, Viewer
-from mulin.core.groups.actions import appoint, found_group
-from mulin.core.groups.models import Group, Office
-from mulin.core.groups.models import Kind as GroupKind
-from mulin.core.places.actions import add_place, door
+from mulin.core.groups.actions import appoint_to_office, create_group
+from mulin.core.groups.models import Group, GroupKind, Office
+from mulin.core.places.actions import add_place, get_or_create_door
 from mulin.core.places.models import Kind, Place
 
 NOW = datetime(2026, 11, 24, 2, 0, tzinfo=UTC)  # ten in the morning in Shanghai
@@ -44,7 +43,7 @@ class Street:
 
     def at(self, text: str, community: Place | None = None) -> Place:
         """A door, made on demand."""
-        return door(community=community or self.gh, text=text, by=SYSTEM, now=NOW)
+        return get_or_create_door(community=community or self.gh, text=text, by=SYSTEM, now=NOW)
 
 
 def place(parent: Place | None, kind: str, code: str, name: str, **more: Any) -> Place:
@@ -52,7 +51,7 @@ def place(parent: Place | None, kind: str, code: str, name: str, **more: Any) ->
 
 
 def group(at: Place, key: str, kind: str, name: str) -> Group:
-    return found_group(key=key, kind=kind, name=name, place=at, by=SYSTEM, now=NOW)
+    return create_group(key=key, kind=kind, name=name, place=at, by=SYSTEM, now=NOW)
 
 
 def viewer(role: str, at: Place) -> Viewer:
@@ -72,7 +71,7 @@ def build() -> Street:
         gh=gh,
         yx=yx,
         three=three,
-        door=door(community=gh, text="3-201", by=SYSTEM, now=NOW),
+        door=get_or_create_door(community=gh, text="3-201", by=SYSTEM, now=NOW),
         committee=committee,
         property=group(gh, "GH:property", GroupKind.PROPERTY, "桂花物业"),
         bureau=group(street, "street:roads", GroupKind.BUREAU, "城管科"),
@@ -80,7 +79,7 @@ def build() -> Street:
         secretary=viewer("secretary", gh),
         worker=viewer("worker", gh),
         stranger=viewer("worker", yx),
-        head=appoint(
+        head=appoint_to_office(
             group=committee, title="主任", holder_name="俞主任", starts_on=date(2024, 1, 1), by=SYSTEM, now=NOW
         ),
     )

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 
-from mulin.core.charts import draw_meter, draw_sparkline, draw_trend
+from mulin.core.charts import render_meter, render_sparkline, render_trend_chart
 
 
 def test_a_trend_has_bars_and_lines_on_one_scale() -> None:
-    drawn = draw_trend("每月", ["1月", "<2月>"], bars=[8, 2], dashed=[4, 0], solid=[0, 6])
+    drawn = render_trend_chart("每月", ["1月", "<2月>"], bars=[8, 2], dashed=[4, 0], solid=[0, 6])
     assert re.findall(r'chart__bar" x="(\d+)" y="(\d+)" width="20" height="(\d+)"', drawn) == [
         ("148", "24", "244"),
         ("376", "207", "61"),
@@ -20,21 +20,21 @@ def test_a_trend_has_bars_and_lines_on_one_scale() -> None:
 
 
 def test_a_line_above_every_bar_stays_inside_the_chart() -> None:
-    drawn = draw_trend("每月", ["1月"], bars=[1], dashed=[200], solid=[0])
+    drawn = render_trend_chart("每月", ["1月"], bars=[1], dashed=[200], solid=[0])
     assert 'points="272,24"' in drawn
 
 
 def test_a_sparkline_says_it_in_words_and_ends_in_a_dot() -> None:
-    drawn = draw_sparkline("每月", [0, 4, 2], says="从 0 到 2")
+    drawn = render_sparkline("每月", [0, 4, 2], says="从 0 到 2")
     assert "<title>每月</title><desc>从 0 到 2</desc>" in drawn
     assert '<polyline points="4,26 60,4 116,15"' in drawn
     assert 'cx="116" cy="15"' in drawn
 
 
 def test_nothing_to_show_is_no_error() -> None:
-    assert "<polyline" in draw_sparkline("空", [], says="没有")
-    assert "chart__value" not in draw_trend("空", ["1月"], bars=[0], dashed=[0], solid=[0])
+    assert "<polyline" in render_sparkline("空", [], says="没有")
+    assert "chart__value" not in render_trend_chart("空", ["1月"], bars=[0], dashed=[0], solid=[0])
 
 
 def test_a_meter_never_leaves_its_track() -> None:
-    assert [re.findall(r'width="(\d+)%"', draw_meter(n))[1] for n in (-1, 61, 140)] == ["0", "61", "100"]
+    assert [re.findall(r'width="(\d+)%"', render_meter(n))[1] for n in (-1, 61, 140)] == ["0", "61", "100"]

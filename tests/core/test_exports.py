@@ -18,7 +18,7 @@ from mulin.apps.voice.actions import answering, intake, matters
 from mulin.core.access import actions as access
 from mulin.core.access.export_log import ExportLogMiddleware
 from mulin.core.access.models import Login, Look
-from mulin.core.access.naming import fields
+from mulin.core.access.naming import get_access_log_field_labels
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.records import checks
@@ -68,7 +68,7 @@ def test_every_declared_field_has_a_name_that_residents_understand(sources: dict
     given = [call.args[1] for text in sources.values() for call in calls_of("Disclosure", text)]
     used = {node.value for node in given if isinstance(node, ast.Constant)}
     assert "resident" in used
-    assert used - set(fields()) == {""}
+    assert used - set(get_access_log_field_labels()) == {""}
 
 
 @pytest.mark.parametrize(
@@ -97,7 +97,7 @@ def test_a_resident_reads_who_exported_the_list_with_her_name(world: World) -> N
     assert logged() == [(world.wang.uuid, "resident", "导出居民名单")]
     assert Look.objects.get().viewer == world.worker.ref
 
-    her, card = Client(), access.issue_card(world.wang, by=SYSTEM, now=timezone.now())
+    her, card = Client(), access.issue_neighbour_card(world.wang, by=SYSTEM, now=timezone.now())
     her.post("/card/", {"number": card.card.number, "pin": card.pin})
     assert "看了姓名、门牌和出生年份，为了导出居民名单" in her.get("/in/looks/").text
 
@@ -148,7 +148,7 @@ def test_exports_of_voices_name_their_speakers_once(world: World) -> None:
         before = len(logged())
         assert (worker.post(path, sent) if sent else worker.get(path)).status_code == 200, path
         assert logged()[before:] == expected, path
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_staff_read_who_exported_the_list_of_logins(world: World) -> None:

@@ -7,15 +7,15 @@ from datetime import date, time
 import pytest
 from django import forms
 
-from mulin.core.fields import ClockField, DayField, MomentField, PhoneField, WholeField, YearField
-from mulin.core.typed import moment
+from mulin.core.fields import ClockField, DayField, MomentField, PhoneField, WholeNumberField, YearField
+from mulin.core.typed import parse_typed_datetime
 
 
 class Everything(forms.Form):
     day = DayField(required=False)
     at = MomentField(required=False)
     clock = ClockField(required=False)
-    count = WholeField(required=False, min_value=1, max_value=100)
+    count = WholeNumberField(required=False, min_value=1, max_value=100)
     born = YearField(required=False)
     phone = PhoneField()
 
@@ -34,7 +34,7 @@ def test_what_people_write_is_read() -> None:
     assert form.is_valid(), form.errors
     assert form.cleaned_data == {
         "day": date(2026, 11, 3),
-        "at": moment("2026-11-03 14:30"),
+        "at": parse_typed_datetime("2026-11-03 14:30"),
         "clock": time(8, 30),
         "count": 12,
         "born": 1944,

@@ -48,32 +48,32 @@ def test_a_verb_is_held_somewhere_whatever_its_place():
 def test_hidden_missing_and_forbidden_rows_all_answer_404(db):
     town = Town()
     everybody, uuid = Person.objects.all(), town.people["neighbour"].uuid
-    assert gate.get(everybody, town.viewers["worker"], "read", uuid=uuid) == town.people["neighbour"]
+    assert gate.get_visible_or_404(everybody, town.viewers["worker"], "read", uuid=uuid) == town.people["neighbour"]
     with pytest.raises(Http404):
-        gate.get(everybody, town.viewers["resident"], "read", uuid=uuid)
+        gate.get_visible_or_404(everybody, town.viewers["resident"], "read", uuid=uuid)
     with pytest.raises(Http404):
-        gate.get(everybody, town.viewers["worker"], "read", name="nobody")
-    gate.need(town.viewers["resident"], "read", town.resident)
+        gate.get_visible_or_404(everybody, town.viewers["worker"], "read", name="nobody")
+    gate.require_permission(town.viewers["resident"], "read", town.resident)
     with pytest.raises(Http404):
-        gate.need(town.viewers["resident"], "people.edit", town.resident)
+        gate.require_permission(town.viewers["resident"], "people.edit", town.resident)
 
 
 def test_get_asks_the_policy_for_its_purpose(db):
     town = Town()
     pairs, helper = type(town.pairs["helper"]).objects.all(), town.viewers["helper"]
-    assert gate.get(pairs, helper, "read") == town.pairs["helper"]
+    assert gate.get_visible_or_404(pairs, helper, "read") == town.pairs["helper"]
     with pytest.raises(Http404):
-        gate.get(pairs, helper, "asked")
+        gate.get_visible_or_404(pairs, helper, "asked")
 
 
 def test_a_model_without_a_policy_is_an_error_and_never_open():
     with pytest.raises(KeyError):
-        gate.visible(Attempt.objects.all(), gate.SYSTEM, "list")
+        gate.filter_visible(Attempt.objects.all(), gate.SYSTEM, "list")
     with pytest.raises(KeyError):
-        gate.may(gate.SYSTEM, "read", Attempt())
+        gate.has_permission(gate.SYSTEM, "read", Attempt())
 
 
 @gate._policies.override(clear=True)
 def test_registering_names_the_policy_of_one_model():
-    gate.register(Attempt, gate.Public())
-    assert gate.policies() == {Attempt: gate.Public()}
+    gate.register(Attempt, gate.PublicPolicy())
+    assert gate.get_registered_policies() == {Attempt: gate.PublicPolicy()}

@@ -7,7 +7,7 @@ import json
 from django.apps import apps
 
 from mulin.apps.surveys.models import SurveyAnswer
-from mulin.core.labels import model_of, stored_label
+from mulin.core.labels import get_model_by_stored_label, get_stored_label
 from mulin.core.people import merging
 from tests.apps.surveys import surveys
 from tests.apps.surveys.test_surveys import say
@@ -16,9 +16,9 @@ from tests.world import build
 
 def test_a_model_is_stored_under_the_app_that_made_its_table() -> None:
     for model in apps.get_models(include_auto_created=True):
-        assert model_of(stored_label(model)) is model
+        assert get_model_by_stored_label(get_stored_label(model)) is model
         if model.__module__.startswith("mulin.apps."):
-            assert stored_label(model).partition(".")[0] == model._meta.db_table.partition("_")[0], model
+            assert get_stored_label(model).partition(".")[0] == model._meta.db_table.partition("_")[0], model
 
 
 def test_a_merge_from_before_the_move_is_taken_apart(db: None) -> None:
@@ -28,5 +28,5 @@ def test_a_merge_from_before_the_move_is_taken_apart(db: None) -> None:
     say(survey, surveys.codes(survey)[0])
     SurveyAnswer.objects.update(person=world.wang)
     step = ["voice.SurveyAnswer", "person", str(world.wang.pk), [[None, [SurveyAnswer.objects.get().pk]]]]
-    merging.put_back(json.dumps([step]))
+    merging.undo_stored_steps(json.dumps([step]))
     assert SurveyAnswer.objects.get().person is None

@@ -8,7 +8,7 @@ import pytest
 from django.utils import timezone, translation
 
 from mulin.core import language, news
-from mulin.core.places.opening_hours_parser import retold
+from mulin.core.places.opening_hours_parser import translate_opening_hours
 
 
 @pytest.mark.parametrize(
@@ -21,14 +21,14 @@ from mulin.core.places.opening_hours_parser import retold
 )
 def test_a_deadline_names_its_time_only_where_it_ends_before_the_day(end: str, chinese: str, english: str) -> None:
     moment = timezone.make_aware(datetime.fromisoformat(end))
-    assert language.deadline(moment) == chinese
+    assert language.format_deadline(moment) == chinese
     with translation.override("en"):
-        assert language.deadline(moment) == english
+        assert language.format_deadline(moment) == english
 
 
 def test_hours_and_sections_are_english_where_they_are_understood() -> None:
-    assert retold("周一到周五 8:30-17:00") == "周一到周五 8:30-17:00"
+    assert translate_opening_hours("周一到周五 8:30-17:00") == "周一到周五 8:30-17:00"
     with translation.override("en"):
-        assert retold("周一到周五 8:30-17:00").startswith("Mon")
-        assert retold("逢集上午") == "逢集上午"
-        assert [news.section_title(name) for name in ("来信", "桂花小记")] == ["Letters", "桂花小记"]
+        assert translate_opening_hours("周一到周五 8:30-17:00").startswith("Mon")
+        assert translate_opening_hours("逢集上午") == "逢集上午"
+        assert [news.translate_section_title(name) for name in ("来信", "桂花小记")] == ["Letters", "桂花小记"]

@@ -15,15 +15,30 @@ from mulin.apps.collective.rules import measures
 from mulin.core import costs, typed
 from mulin.core.people import phone
 from mulin.core.places import address
-from mulin.core.places.opening_hours_parser import kept
+from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.refusals import Refusal
 from mulin.project import spreadsheet
 
 LONGEST_TEXT = 100_000  # an article, a pasted list or the outline of a place may be long
 NO_TEXT = (forms.BooleanField, forms.ChoiceField, forms.FileField, forms.MultiValueField)
 READERS: tuple[Callable[[str], object], ...] = (
-    *(typed.day, typed.moment, typed.clock, typed.year, typed.whole, typed.read_term, phone.clean),
-    *(typed.read_sum, typed.read_area, typed.read_percent, typed.read_count, costs.amount, measures.rise),
+    *(
+        typed.parse_typed_date,
+        typed.parse_typed_datetime,
+        typed.parse_time_of_day,
+        typed.parse_birth_year,
+        typed.parse_int,
+        typed.parse_date_range,
+        phone.clean_phone_number,
+    ),
+    *(
+        typed.parse_money,
+        typed.parse_area,
+        typed.parse_percent,
+        typed.parse_counted_quantity,
+        costs.parse_amount,
+        measures.rise,
+    ),
 )
 
 
@@ -80,16 +95,19 @@ def test_a_reader_refuses_a_long_text_unread(read: Callable[[str], object]) -> N
 
 def test_blanks_are_gone_before_a_grammar_sees_them() -> None:
     blanks = " " * 100_000
-    assert costs.amount(f"1.2{blanks}万") == 1_200_000
-    assert costs.options(f"长凳{blanks}900\n坡道 300{blanks}元", 200_000) == [("长凳", 90_000), ("坡道", 30_000)]
+    assert costs.parse_amount(f"1.2{blanks}万") == 1_200_000
+    assert costs.parse_costed_options(f"长凳{blanks}900\n坡道 300{blanks}元", 200_000) == [
+        ("长凳", 90_000),
+        ("坡道", 30_000),
+    ]
     with pytest.raises(Refusal, match="最多"):
-        costs.options("长凳" + " 9" * 100_000, 200_000)
+        costs.parse_costed_options("长凳" + " 9" * 100_000, 200_000)
 
 
 def test_long_doors_and_hours_are_not_read() -> None:
-    assert address.parse("院" * 120 + "3-201") is None
+    assert address.parse_address("院" * 120 + "3-201") is None
     with pytest.raises(Refusal):
-        kept("8:00-17:00" + " " * 100_000)
+        parse_opening_hours("8:00-17:00" + " " * 100_000)
 
 
 def test_a_long_cell_of_a_list_is_a_fault() -> None:

@@ -8,10 +8,10 @@ from django.db import DataError
 from django.http import HttpRequest, HttpResponse
 from django.test import RequestFactory
 
-from mulin.core.pages import page
+from mulin.core.pages import declare_page_access
 
 
-@page(everybody=True, post=True, program=True)
+@declare_page_access(everybody=True, post=True, program=True)
 def refused(_request: HttpRequest) -> HttpResponse:
     raise DataError
 

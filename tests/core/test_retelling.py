@@ -10,7 +10,7 @@ from django.utils import translation
 
 import mulin
 from mulin.core import retelling
-from mulin.core.retelling import retold
+from mulin.core.retelling import translate_stored_text
 
 
 @pytest.mark.parametrize(
@@ -27,14 +27,18 @@ from mulin.core.retelling import retold
 )
 def test_retold_in_english_alone(written: str, english: str) -> None:
     with translation.override("en"):
-        assert retold(written) == english
+        assert translate_stored_text(written) == english
     with translation.override("zh-hans"):
-        assert retold(written) == written
+        assert translate_stored_text(written) == written
 
 
 def test_every_form_is_still_written_somewhere() -> None:
     root = Path(mulin.__file__).parent
     paths = [*root.glob("*/*/actions/*.py"), *root.glob("apps/*/actions.py"), *root.glob("apps/*/models.py")]
     written = "".join(path.read_text("utf-8") for path in paths)
-    parts = {part for form in (*retelling.FORMS, *retelling.WHOLE) for part in re.split(r"%\(\w+\)s", form)}
+    parts = {
+        part
+        for form in (*retelling.PHRASE_TEMPLATES, *retelling.FIXED_PHRASES)
+        for part in re.split(r"%\(\w+\)s", form)
+    }
     assert [part for part in parts if part not in written and not part.startswith("起的租金，")] == []

@@ -8,7 +8,7 @@ from django.http import Http404, QueryDict
 
 from mulin.core.records.attachments import BadFile
 from mulin.core.refusals import Changed, Refusal
-from mulin.core.submit import rebase, submit
+from mulin.core.submit import refusal_as_form_error, update_form_version
 
 
 class Letter(forms.Form):
@@ -27,20 +27,20 @@ def sent() -> Letter:
 )
 def test_a_refusal_stands_at_its_field(refusal: Refusal, files: str, field: str) -> None:
     form = sent()
-    with submit(form, "words", files=files):
+    with refusal_as_form_error(form, "words", files=files):
         raise refusal
     assert form.errors == {field: ["不行"]}
 
 
 def test_what_was_typed_stays_over_the_new_version() -> None:
     form = sent()
-    with submit(form) as tried:
+    with refusal_as_form_error(form) as tried:
         raise Changed("别人改过了")
-    rebase(form, 2)
+    update_form_version(form, 2)
     assert isinstance(tried.refusal, Changed)
     assert (form["words"].value(), form["based_on"].value()) == ("路灯", "2")
 
 
 def test_a_hidden_row_is_no_error_of_the_form() -> None:
-    with pytest.raises(Http404), submit(sent()):
+    with pytest.raises(Http404), refusal_as_form_error(sent()):
         raise Http404

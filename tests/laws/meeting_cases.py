@@ -11,18 +11,18 @@ from mulin.apps.deliberation.rules.state import Room
 from mulin.apps.governance import queries
 from mulin.apps.governance.models import Demand
 from mulin.apps.governance.rules import next_due
-from mulin.core.groups.serving import Member
+from mulin.core.groups.serving import ServingMember
 from mulin.core.meetings.actions import reckoning
-from mulin.core.meetings.actions.eligibility import NoVote, need_voter
-from mulin.core.meetings.rules import Item, Seat, quorum_at, why
-from mulin.core.meetings.rules.composition import against_list
-from mulin.core.meetings.rules.powers import against_deciding
+from mulin.core.meetings.actions.eligibility import NoVote, require_eligible_voter
+from mulin.core.meetings.rules import AgendaItemState, Seat, compute_headcount_at, list_action_violations
+from mulin.core.meetings.rules.composition import list_roll_violations
+from mulin.core.meetings.rules.powers import list_obstacles_to_resolution
 from mulin.core.meetings.rules.procedure import ELIGIBLE
-from mulin.core.meetings.rules.state import Listed
-from mulin.core.meetings.rules.tally import Count, Tally, passed
+from mulin.core.meetings.rules.state import RollLineState
+from mulin.core.meetings.rules.tally import ChannelCount, MotionTally, compute_motion_verdict
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 from tests.core.meetings.procedures import START, meeting
 
@@ -30,12 +30,14 @@ DAY = START.date()  # a Tuesday, weeks away from any holiday
 
 
 def _roll(representatives, committee=0, affected=0):
-    lines = [Listed("representative", n < affected) for n in range(representatives)]
-    return {str(n): line for n, line in enumerate([Listed("committee")] * committee + lines)}
+    lines = [RollLineState("representative", n < affected) for n in range(representatives)]
+    return {str(n): line for n, line in enumerate([RollLineState("committee")] * committee + lines)}
 
 
 def _no(code, procedure, at=START, **facts):
-    return code not in {one.code for one in why(procedure, meeting(procedure=procedure, **facts), "notice", at)}
+    return code not in {
+        one.code for one in list_action_violations(procedure, meeting(procedure=procedure, **facts), "notice", at)
+    }
 
 
 def notice_days(days, procedure):
@@ -47,15 +49,15 @@ def short_notice(reason, procedure):
 
 
 def material_days(days, procedure):
-    return str(DAY - timedelta(days)) <= reckoning.material_by(procedure, START)
+    return str(DAY - timedelta(days)) <= reckoning.compute_material_deadline(procedure, START)
 
 
 def summary_days(days, procedure):
-    return str(DAY + timedelta(days)) <= reckoning.minutes_by(procedure, START)
+    return str(DAY + timedelta(days)) <= reckoning.compute_minutes_deadline(procedure, START)
 
 
 def posting_days(days, procedure):
-    return DAY + timedelta(days) >= reckoning.posted_until(procedure, START)
+    return DAY + timedelta(days) >= reckoning.compute_posting_period_end(procedure, START)
 
 
 def speech_seconds(seconds, procedure):
@@ -69,7 +71,7 @@ def speeches_each(count, procedure):
     room = Room()
     try:
         for n in range(count):
-            room = speaking.spoken(room, held, Line("spoken", "", "", START, fact | {"act": str(n)}))
+            room = speaking.spoken(room, held, EntryData("spoken", "", "", START, fact | {"act": str(n)}))
     except Refusal:
         return False
     return True
@@ -77,7 +79,9 @@ def speeches_each(count, procedure):
 
 def least_age(age, procedure):
     try:
-        need_voter(Person(pk=1, birth_year=DAY.year - age), path="", age=procedure.least_age, day=DAY, of_age=True)
+        require_eligible_voter(
+            Person(pk=1, birth_year=DAY.year - age), path="", age=procedure.least_age, day=DAY, of_age=True
+        )
     except NoVote:
         return False
     return True
@@ -85,30 +89,34 @@ def least_age(age, procedure):
 
 def quorum(present, procedure):
     """Of 48, who at a representatives' meeting are 41 representatives and 7 committee members."""
-    plain = {str(n): Listed(min(ELIGIBLE[procedure.eligible])) for n in range(48)}
+    plain = {str(n): RollLineState(min(ELIGIBLE[procedure.eligible])) for n in range(48)}
     roll = _roll(41, 7) if procedure.kind == "delegates" else plain
     seats = {name: Seat(roll[name].capacity, "", START, listed=name) for name in list(roll)[:present]}
-    return quorum_at(procedure, meeting(procedure=procedure, roll=roll, seats=seats), START).ok
+    return compute_headcount_at(procedure, meeting(procedure=procedure, roll=roll, seats=seats), START).ok
 
 
 def majority(yes, procedure):
     """40 of 48 vote."""
-    return passed(procedure, Tally(48, 40, (Count("hand", yes, 40 - yes, 0, area=100, area_yes=99),), 100)).ok
+    return compute_motion_verdict(
+        procedure, MotionTally(48, 40, (ChannelCount("hand", yes, 40 - yes, 0, area=100, area_yes=99),), 100)
+    ).ok
 
 
 def by_area(case, procedure):
     """All 48 owners of 3,000 square metres are there; of those who vote, all but one agree."""
     voters, area, agreed = case
-    return passed(procedure, Tally(48, 48, (Count("hand", voters - 1, 1, 0, area=area, area_yes=agreed),), 3000)).ok
+    return compute_motion_verdict(
+        procedure, MotionTally(48, 48, (ChannelCount("hand", voters - 1, 1, 0, area=area, area_yes=agreed),), 3000)
+    ).ok
 
 
 def representatives_share(count, procedure):
     """Beside 7 committee members."""
-    return not any(against_list(procedure, meeting(roll=_roll(count, 7), women=count)))
+    return not any(list_roll_violations(procedure, meeting(roll=_roll(count, 7), women=count)))
 
 
 def women_share(women, procedure):
-    return not any(against_list(procedure, meeting(roll=_roll(41, 7), women=women)))
+    return not any(list_roll_violations(procedure, meeting(roll=_roll(41, 7), women=women)))
 
 
 def representatives_least(count, procedure):
@@ -126,7 +134,7 @@ def _needed(procedure):
         queries,
         procedure_on=lambda *_: procedure,
         electorate=lambda *_: {"adults": 1000, "households": 400},
-        representatives=lambda *_: [Member(None, "代表")] * 41,
+        representatives=lambda *_: [ServingMember(None, "代表")] * 41,
     ):
         return {
             one.way: one.needed for one in queries.support(Demand(pk=0, place=place, area=place, body="assembly"), DAY)
@@ -148,5 +156,5 @@ def every_months(day, procedure):
 
 def powers(changes, procedure):
     """An item for everybody, with the party organisation's discussion and a mandate, but for the changes."""
-    item = Item("议题", subject="everybody", party_on=DAY, mandate_until=DAY)
-    return not any(against_deciding(procedure, replace(item, **changes), DAY))
+    item = AgendaItemState("议题", subject="everybody", party_on=DAY, mandate_until=DAY)
+    return not any(list_obstacles_to_resolution(procedure, replace(item, **changes), DAY))

@@ -25,7 +25,7 @@ NOTICE = "国务院办公厅关于2027年部分节假日安排的通知"
 
 
 def works(day: str) -> bool:
-    return calendar.fresh().is_working_day(date.fromisoformat(day))
+    return calendar.load_working_calendar().is_working_day(date.fromisoformat(day))
 
 
 RULES = [
@@ -63,10 +63,10 @@ def test_each_rule_holds_and_is_shown() -> None:
 
 def test_an_upgrade_completes_a_year_that_was_begun_by_hand() -> None:
     CalendarDay.objects.filter(year=2027).delete()
-    calendar.set_days(
-        year=2027, days=[calendar.Entered(date(2027, 1, 1), works=True)], source="值班", by=SYSTEM, now=NOON
+    calendar.record_calendar_days(
+        year=2027, days=[calendar.EnteredDay(date(2027, 1, 1), works=True)], source="值班", by=SYSTEM, now=NOON
     )
-    calendar.provide(using="default")
+    calendar.seed_official_holidays(using="default")
     assert (works("2027-01-01"), works("2027-02-05")) == (True, False)
 
 
@@ -75,8 +75,8 @@ def test_the_command_brings_a_year_once_and_leaves_local_days(tmp_path: Path) ->
     assert works("2060-01-01")
     assert bring(tmp_path, year_file()) == 0
     assert (works("2060-01-01"), works("2060-01-04")) == (False, True)
-    calendar.set_days(
-        year=2060, days=[calendar.Entered(date(2060, 1, 1), works=True)], source="值班", by=build().clerk, now=NOON
+    calendar.record_calendar_days(
+        year=2060, days=[calendar.EnteredDay(date(2060, 1, 1), works=True)], source="值班", by=build().clerk, now=NOON
     )
     assert bring(tmp_path, year_file()) == 0
     assert CalendarDay.objects.filter(year=2060).count() == 3
@@ -97,7 +97,7 @@ def test_a_missing_year_is_named_beside_the_date_until_its_file_is_uploaded() ->
         due = DayField(planned=True)
 
     assert "2060 年的放假安排还没有录" in Promising({"due": "2060-03-01"}).as_div()
-    assert calendar.missing_years(date(2059, 12, 1)) == [2059, 2060]
+    assert calendar.list_years_without_holidays(date(2059, 12, 1)) == [2059, 2060]
     sent = {"year": 2059, "source": "通知", "file": SimpleUploadedFile("2060.json", year_file().encode())}
     signed_in("office-1", "office", build().street).post("/desk/calendar/", sent)
     cache.delete(calendar.KEY)

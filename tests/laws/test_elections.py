@@ -11,7 +11,7 @@ from django.test import Client
 from mulin.apps.election.rules import ballots, preparing, voting
 from mulin.apps.election.rules.state import Notice, Objection, Papers, State, Vote
 from mulin.apps.election.rules.usual import SHIPPED
-from mulin.core.meetings.actions.procedures import set_procedure
+from mulin.core.meetings.actions.procedures import create_procedure_version
 from mulin.core.refusals import Refusal
 from mulin.engines import tally
 from tests.core.nouns import NOW, TODAY
@@ -162,5 +162,5 @@ def test_the_page_shows_each_figure_with_its_source(db, code):
 def test_a_place_can_only_be_stricter(db):
     how = {"code": "residents", "starts_on": TODAY, "source": "省选举办法", "by": build().clerk, "now": NOW}
     with pytest.raises(Refusal, match="只能定得更严"):
-        set_procedure(figures={"list_days": 19}, **how)
-    assert set_procedure(figures={"proxies": 2}, **how).sources["proxies"] == "省选举办法"
+        create_procedure_version(figures={"list_days": 19}, **how)
+    assert create_procedure_version(figures={"proxies": 2}, **how).sources["proxies"] == "省选举办法"

@@ -9,10 +9,10 @@ from django.db import transaction
 
 from mulin.apps.governance.actions import demands, mandates, reviews
 from mulin.apps.governance.rules import grade
-from mulin.core.groups.serving import serving
+from mulin.core.groups.serving import list_serving_members
 from mulin.core.records.models import Thread
 from mulin.core.refusals import Refusal
-from mulin.portal.addresses import address
+from mulin.portal.addresses import get_thread_link
 from tests.apps.governance.bodies import ACTING, Sitting, person, supervisor
 from tests.core.nouns import TODAY, build, later
 from tests.laws.rule import Rule
@@ -24,7 +24,7 @@ def dismissed_after(times, town):
         for n in range(times):
             sitting = Sitting(town.gh, "yearly_appraisal", "representative", 4, later(days=n - 2)).open(chair)
             reviews.rate(votes={sitting.row.roll.get(capacity="committee"): (2, 0, 3)}, confirmed=True, **sitting.how)
-        dismissed = not serving("committee", town.gh.path, TODAY)
+        dismissed = not list_serving_members("committee", town.gh.path, TODAY)
         transaction.set_rollback(not dismissed)
     return dismissed
 
@@ -60,4 +60,4 @@ def test_rules_hold_and_stand_on_their_page(kind, client):
     town = build()
     for rule in RULES[kind]:
         rule.check(town)
-        rule.check_shown(client.get(address(Thread.objects.filter(kind=kind).last())).text)
+        rule.check_shown(client.get(get_thread_link(Thread.objects.filter(kind=kind).last())).text)

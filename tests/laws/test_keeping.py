@@ -15,7 +15,7 @@ from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records import appraisal, owed, retention
-from mulin.core.records.days import local_day, midnight
+from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.governance.bodies import Sitting
 from tests.browsers import signed_in
@@ -31,8 +31,13 @@ pytestmark = pytest.mark.django_db
 def may_set(name: str, days: int) -> bool:
     steward = Viewer(ref="login:steward", grants=(gate.Grant("system.run"),))
     try:
-        retention.set_rule(
-            kept=retention.find(name), days=days, starts_on=local_day(NOON), source="区档案局", by=steward, now=NOON
+        retention.create_retention_rule(
+            kept=retention.find_retention_category(name),
+            days=days,
+            starts_on=to_local_date(NOON),
+            source="区档案局",
+            by=steward,
+            now=NOON,
         )
     except Refusal:
         return False
@@ -40,7 +45,7 @@ def may_set(name: str, days: int) -> bool:
 
 
 def is_due(day: date) -> bool:
-    return bool(retention.due(WORDS, now=midnight(day)))
+    return bool(retention.list_expired_rows(WORDS, now=start_of_day(day)))
 
 
 RULES = [
@@ -53,7 +58,7 @@ RULES = [
 
 
 def tasks(viewer: Viewer) -> list[tuple[str, str]]:
-    return [(task.kind.name, task.text) for task in owed.waiting(viewer, now=DUE) if "/archives/" in task.url]
+    return [(task.kind.name, task.text) for task in owed.list_open_tasks(viewer, now=DUE) if "/archives/" in task.url]
 
 
 @pytest.mark.parametrize("rule", RULES, ids=str)
@@ -68,22 +73,22 @@ def test_due_archives_ask_for_a_list_and_then_for_a_second_person() -> None:
     world = build()
     other = replace(world.clerk, ref="login:other")
     answered(world, "灯坏了")
-    appraisal.note_due(now=NOON)
+    appraisal.record_due_archives(now=NOON)
     assert not tasks(world.clerk)
-    appraisal.note_due(now=DUE)
+    appraisal.record_due_archives(now=DUE)
     assert tasks(world.clerk) == [("records.appraise", str(WORDS.title))]
-    row = appraisal.ask(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
-    appraisal.note_due(now=DUE)
+    row = appraisal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
+    appraisal.record_due_archives(now=DUE)
     assert (tasks(world.clerk), tasks(other)) == ([], [("records.approve", str(WORDS.title))])
-    appraisal.decide(row=row, agreed=True, by=other, now=DUE)
+    appraisal.decide_disposal_list(row=row, agreed=True, by=other, now=DUE)
     assert not tasks(other)
 
 
 def test_a_period_made_longer_saves_what_was_listed() -> None:
     world = build()
     answered(world, "灯坏了")
-    row = appraisal.ask(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
-    appraisal.decide(row=row, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE)
+    row = appraisal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
+    appraisal.decide_disposal_list(row=row, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE)
     assert may_set("voice.words", retention.FOREVER)
     night()
     assert "灯坏了" in texts()
@@ -100,22 +105,22 @@ def test_somebody_who_was_entitled_and_stayed_away_is_not_forgotten_at_night() -
     council(members=5)
     entitled = Person.objects.filter(pk__in=Listed.objects.values("person"))
     assert entitled.exists()
-    assert not personal_data.not_busy(entitled).exists()
+    assert not personal_data.exclude_people_with_open_items(entitled).exists()
 
 
 def test_a_shorter_period_does_not_reach_a_formal_complaint_or_a_villages_records() -> None:
-    world, names = build(), retention.find("meetings.names")
+    world, names = build(), retention.find_retention_category("meetings.names")
     ordinary, soon = answered(world, "灯坏了"), NOON + timedelta(days=4000)
     Complaint(world)
     Sitting(world.gh, "council", "member", 1, start=NOON)
     assert may_set("voice.words", 3653)
     assert may_set("meetings.names", 1)
-    assert [row.thread.number for row in retention.due(WORDS, now=soon)] == [ordinary]
-    assert retention.due(names, now=soon)
+    assert [row.thread.number for row in retention.list_expired_rows(WORDS, now=soon)] == [ordinary]
+    assert retention.list_expired_rows(names, now=soon)
     Place.objects.filter(pk=world.gh.pk).update(kind="village")
-    assert not retention.due(WORDS, now=soon)
-    assert not retention.due(names, now=soon)
-    assert len(retention.due(WORDS, now=DUE)) == 2
+    assert not retention.list_expired_rows(WORDS, now=soon)
+    assert not retention.list_expired_rows(names, now=soon)
+    assert len(retention.list_expired_rows(WORDS, now=DUE)) == 2
 
 
 def test_the_page_of_an_archive_cites_its_law_and_announces_no_deletion() -> None:

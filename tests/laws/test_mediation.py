@@ -8,7 +8,7 @@ from datetime import timedelta
 import pytest
 
 from mulin.apps.mediation.rules import State, step
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 from tests.core.nouns import NOW, TODAY
 from tests.laws.rule import Rule
@@ -28,7 +28,7 @@ FACT = {
 
 def takes(verb, fact=None, **state):
     try:
-        step(replace(DRAFTED, **state), Line(verb, "", "", NOW, FACT | (fact or {})))
+        step(replace(DRAFTED, **state), EntryData(verb, "", "", NOW, FACT | (fact or {})))
     except Refusal:
         return False
     return True

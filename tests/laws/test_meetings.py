@@ -8,9 +8,9 @@ from dataclasses import replace
 import pytest
 
 from mulin.apps.deliberation.paper.before import how_to_speak
-from mulin.core.meetings.queries.procedures import procedure_on
-from mulin.core.meetings.rules.usual import COUNCIL, USUAL
-from mulin.core.meetings.rules.wording import figures
+from mulin.core.meetings.queries.procedures import get_procedure_in_force
+from mulin.core.meetings.rules.usual import COUNCIL, DEFAULT_PROCEDURES
+from mulin.core.meetings.rules.wording import list_procedure_figures
 from tests.laws import meeting_cases
 from tests.laws.rule import Rule
 
@@ -163,9 +163,9 @@ TABLE = {
 
 
 @pytest.mark.django_db
-@pytest.mark.parametrize("code", [one.code for one in USUAL if not one.steps])
+@pytest.mark.parametrize("code", [one.code for one in DEFAULT_PROCEDURES if not one.steps])
 def test_a_procedure_applies_and_shows_the_figures_of_the_table(code, client):
-    procedure = procedure_on(code, meeting_cases.DAY)
+    procedure = get_procedure_in_force(code, meeting_cases.DAY)
     rules = [
         Rule(name, figure, source, getattr(meeting_cases, name), accepted, refused)
         for name, rows in TABLE.items()
@@ -174,7 +174,7 @@ def test_a_procedure_applies_and_shows_the_figures_of_the_table(code, client):
     ]
     assert {rule.name for rule in rules} == {name for name in TABLE if getattr(procedure, name)}
     rows = dict(re.findall(r'<th scope="row">(.*?)</th>(.*?)</tr>', client.get(f"/procedures/{code}/").text))
-    shown = {one.name: rows[one.title] for one in figures(procedure)}
+    shown = {one.name: rows[one.title] for one in list_procedure_figures(procedure)}
     for rule in rules:
         rule.check(procedure)
         rule.check_shown(shown[rule.name])

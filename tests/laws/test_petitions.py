@@ -19,9 +19,9 @@ from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications.models import Notification
 from mulin.core.records import checks, owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Sealed
-from mulin.core.records.writing import lines_of
+from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
 from tests.engines.typeset.pdf_text import text_of
@@ -55,15 +55,19 @@ class Complaint:
 
     def send(self, verb: str, day: int, days: int = 0) -> Complaint:
         self.write(verb, day, days)
-        petitions.serve(number=self.number, on=local_day(later(days=day)), way="hand", by=self.by, now=later(days=day))
+        petitions.serve(
+            number=self.number, on=to_local_date(later(days=day)), way="hand", by=self.by, now=later(days=day)
+        )
         return self
 
     def in_time(self) -> bool:
-        return not letters(lines_of(self.voice.thread))[-1].late
+        return not letters(load_thread_entries(self.voice.thread))[-1].late
 
     def due(self) -> list[int]:
         return [
-            (task.due - local_day(NOON)).days for task in owed.waiting(self.by, now=NOON) if task.key == self.number
+            (task.due - to_local_date(NOON)).days
+            for task in owed.list_open_tasks(self.by, now=NOON)
+            if task.key == self.number
         ]
 
 
@@ -85,7 +89,7 @@ def extended(total: int, world: World) -> bool:
 
 def reviewable(day: int, world: World) -> bool:
     complaint = Complaint(world).send(ACCEPTED, 0).send(ANSWERED, 10)
-    return local_day(later(days=10 + day)) <= fold(lines_of(complaint.voice.thread)).review_by
+    return to_local_date(later(days=10 + day)) <= fold(load_thread_entries(complaint.voice.thread)).review_by
 
 
 RULES = [
@@ -107,7 +111,7 @@ def test_rule(rule: Rule, world: World) -> None:
     shown = signed_in("office-1", "office", world.street).get("/desk/petitions/rules/").text
     rule.check_shown(shown)
     assert f"必须照办：{rule.source}，2022年5月1日起施行" in shown
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_it_is_owed_until_the_last_letter_is_served(world: World) -> None:
@@ -139,7 +143,7 @@ def test_neither_the_speaker_nor_staff_with_an_interest_handle_it(world: World) 
         assert complaint.due() == []
         with pytest.raises(Http404):
             complaint.write(ACCEPTED, 1)
-    assert not gate.visible(Voice.objects.all(), accused, "search")
+    assert not gate.filter_visible(Voice.objects.all(), accused, "search")
     with pytest.raises(Http404):
         intake.withdraw(number=complaint.number, by=accused, now=NOON)
 
@@ -152,7 +156,7 @@ def test_somebody_must_be_left_to_handle_it(world: World) -> None:
 
 def test_local_limits_are_shorter_and_leave_earlier_complaints_alone(world: World) -> None:
     earlier = Complaint(world)
-    local = {"starts_on": local_day(NOON), "source": "省里的办法", "by": world.clerk, "now": NOON}
+    local = {"starts_on": to_local_date(NOON), "source": "省里的办法", "by": world.clerk, "now": NOON}
     with pytest.raises(Refusal, match="只能定得更短"):
         petitions.set_limits(limits=Limits(15, 61, 30), **local)
     petitions.set_limits(limits=Limits(15, 45, 30), **local)
@@ -164,13 +168,13 @@ def test_erasure_takes_the_letters_and_ends_the_task(world: World) -> None:
     intake.withdraw(number=by_slip.number, by=Viewer(slips=frozenset({by_slip.number})), now=NOON, forget=True)
     release(Voice.objects.get(pk=by_request.voice.pk), by=SYSTEM, now=NOON)
     assert not Sealed.objects.filter(text=TEXT).exists()
-    assert by_slip.due() == by_request.due() == list(checks.findings()) == []
+    assert by_slip.due() == by_request.due() == list(checks.run_integrity_checks()) == []
 
 
 def test_verify_finds_a_moved_deadline(world: World) -> None:
     Complaint(world)
     Petition.objects.update(due_on=date(2030, 1, 1))
-    assert len(list(checks.findings())) == 1
+    assert len(list(checks.run_integrity_checks())) == 1
 
 
 def test_a_step_that_is_not_open_keeps_the_typed_words(world: World) -> None:

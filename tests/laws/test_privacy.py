@@ -13,13 +13,13 @@ from mulin.apps.privacy import actions
 from mulin.apps.privacy.models import Sheet
 from mulin.apps.privacy.purposes import PURPOSES
 from mulin.apps.privacy.rules import QUESTIONS
-from mulin.core.access.actions import look
+from mulin.core.access.actions import log_access
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
-from mulin.core.people.actions import give_consent, rights
+from mulin.core.people.actions import record_consent, rights
 from mulin.core.people.models import Person
 from mulin.core.records import owed, retention
-from mulin.core.records.days import local_day, midnight
+from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
 from tests.laws.rule import Rule
@@ -27,7 +27,7 @@ from tests.laws.test_keeping import may_set
 from tests.world import NOON, World, build, later
 
 pytestmark = pytest.mark.django_db
-DECEMBER = midnight(date(2026, 12, 1))
+DECEMBER = start_of_day(date(2026, 12, 1))
 
 
 @pytest.fixture
@@ -49,7 +49,7 @@ def approve(row: Sheet, world: World, ref: str = "login:head") -> None:
 def tasks(viewer: Viewer) -> list[str]:
     return [
         task.kind.name
-        for task in owed.waiting(viewer, now=DECEMBER)
+        for task in owed.list_open_tasks(viewer, now=DECEMBER)
         if task.kind.name.startswith(("privacy", "people"))
     ]
 
@@ -58,7 +58,7 @@ def agrees_alone(born: int, world: World) -> bool:
     world.li.birth_year = born
     world.li.save()
     try:
-        give_consent(person=world.li, purpose="care", wording="同意", by=world.worker, now=NOON)
+        record_consent(person=world.li, purpose="care", wording="同意", by=world.worker, now=NOON)
     except Refusal:
         return False
     return True
@@ -71,7 +71,7 @@ def audited(year: int, world: World) -> bool:
 
 def passes_the_audit(approved_for: int, world: World) -> bool:
     approve(filled("access", world.clerk, approved_for, staff=[world.worker.ref]), world)
-    with look(subjects=[world.li.uuid], field="care", purpose="走访", by=world.worker, now=later(days=1)):
+    with log_access(subjects=[world.li.uuid], field="care", purpose="走访", by=world.worker, now=later(days=1)):
         pass
     return "gh-worker" not in filled("audit", world.clerk).facts
 
@@ -99,7 +99,9 @@ def test_rule(rule: Rule, world: World) -> None:
 
 
 def test_everything_that_is_held_has_a_purpose() -> None:
-    assert {part.name for part in personal_data.every()} == PURPOSES.keys(), "add it to apps/privacy/purposes.py"
+    assert {part.name for part in personal_data.list_personal_data_stores()} == PURPOSES.keys(), (
+        "add it to apps/privacy/purposes.py"
+    )
 
 
 def test_the_notice_follows_the_data(world: World) -> None:
@@ -107,7 +109,11 @@ def test_the_notice_follows_the_data(world: World) -> None:
     sent = {"name": "百果街道办事处", "address": "桂花弄 8 号", "contact": "党政办"}
     signed_in("office-1", "office", world.street).post("/desk/privacy/", sent)
     shown = Client().get("/privacy/").text
-    for text in ("77 天", *sent.values(), *(part.title for part in (*personal_data.every(), *retention.every()))):
+    for text in (
+        "77 天",
+        *sent.values(),
+        *(part.title for part in (*personal_data.list_personal_data_stores(), *retention.list_data_categories())),
+    ):
         assert str(text) in shown
 
 
@@ -123,15 +129,15 @@ def test_an_audit_is_owed_until_it_is_filed(world: World) -> None:
     assert (tasks(world.clerk), tasks(replace(world.clerk, ref="login:head"))) == ([], ["privacy.sheet"])
     approve(row, world)
     assert tasks(world.clerk) == ["privacy.sheet"]
-    actions.file(uuid=row.uuid, authority="区网信办", on=local_day(NOON), by=world.clerk, now=NOON)
+    actions.file(uuid=row.uuid, authority="区网信办", on=to_local_date(NOON), by=world.clerk, now=NOON)
     assert tasks(world.clerk) == []
 
 
 def test_a_request_waits_for_those_who_can_answer_it(world: World) -> None:
     asked = [
-        rights.ask(person=world.wang, kind=kind, proof="known", by=world.worker, now=NOON)
+        rights.create_data_request(person=world.wang, kind=kind, proof="known", by=world.worker, now=NOON)
         for kind in ("copy", "erasure")
     ]
     assert [tasks(one).count("people.request") for one in (world.stranger, world.worker, world.clerk)] == [0, 1, 2]
-    rights.refuse(request=asked[0], reason="本人不要了", by=world.clerk, now=NOON)
+    rights.refuse_data_request(request=asked[0], reason="本人不要了", by=world.clerk, now=NOON)
     assert tasks(world.worker) == []

@@ -11,11 +11,11 @@ from django.urls import reverse
 from mulin.apps.reporting import actions
 from mulin.apps.reporting.models import Report
 from mulin.core import gate
-from mulin.core.gate import PASSER_BY, Viewer
+from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
@@ -74,12 +74,12 @@ def test_it_stands_above_the_fields(world: World) -> None:
 def test_it_is_urgent_until_reported_and_then_stays_as_recorded(world: World) -> None:
     row = noted(world, key="twice")
     assert noted(world, key="twice") == row
-    [task] = owed.waiting(world.worker, now=NOON)
-    assert (task.kind.urgent, task.due) == (True, local_day(NOON))
+    [task] = owed.list_open_tasks(world.worker, now=NOON)
+    assert (task.kind.urgent, task.due) == (True, to_local_date(NOON))
     with pytest.raises(Refusal, match="还没有到"):
         actions.reported(uuid=row.uuid, authority="police", at=later(hours=1), text="张警官", by=world.worker, now=NOON)
     actions.reported(uuid=row.uuid, authority="police", at=NOON, text="张警官", by=world.worker, now=NOON)
-    assert not owed.waiting(world.worker, now=NOON)
+    assert not owed.list_open_tasks(world.worker, now=NOON)
     with pytest.raises(Refusal, match="已经有人"):
         actions.dismiss(uuid=row.uuid, text="记错了", by=world.colleague, now=NOON)
     assert "张警官" in signed_in("gh-colleague", "worker", world.gh).get(task.url, follow=True).text
@@ -90,14 +90,14 @@ def test_who_noted_it_does_not_dismiss_it(world: World) -> None:
     with pytest.raises(Refusal, match="另一位"):
         actions.dismiss(uuid=row.uuid, text="记重了", by=world.worker, now=NOON)
     actions.dismiss(uuid=row.uuid, text="记重了", by=world.colleague, now=NOON)
-    assert not owed.waiting(world.worker, now=NOON)
+    assert not owed.list_open_tasks(world.worker, now=NOON)
 
 
 def test_neither_the_household_nor_the_public_learns_what_was_noted(world: World) -> None:
     row = noted(world)
     Person.objects.filter(pk=world.li.pk).update(household=world.wang.household)
-    for viewer in (PASSER_BY, world.stranger, world.unit, replace(world.worker, person=str(world.li.uuid))):
-        assert not gate.may(viewer, "read", row)
-    [line] = personal_data.find("statutory").lines(world.wang)
+    for viewer in (ANONYMOUS, world.stranger, world.unit, replace(world.worker, person=str(world.li.uuid))):
+        assert not gate.has_permission(viewer, "read", row)
+    [line] = personal_data.find_personal_data_store("statutory").lines(world.wang)
     assert SEEN not in line.text
     assert not Entry.objects.exists()

@@ -22,7 +22,7 @@ from mulin.apps.timebank.actions import (
 from mulin.apps.timebank.actions.helping import Plan
 from mulin.apps.timebank.models import Holder
 from mulin.core.people.models import Person
-from mulin.core.records.days import midnight
+from mulin.core.records.days import start_of_day
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import seen_by, tasks
 from tests.apps.timebank.test_earning import confirmed, findings, planned
@@ -60,7 +60,7 @@ def earn(world: World, pack: str = "") -> Holder:
 def record(day: date, world: World) -> None:
     """The help was on Tuesday 3 March."""
     row = planned(world)
-    helping.given(row=row, began=row.planned_from, ended=row.planned_until, by=world.worker, now=midnight(day))
+    helping.given(row=row, began=row.planned_from, ended=row.planned_until, by=world.worker, now=start_of_day(day))
 
 
 def plan_risky(insurance: str, world: World) -> None:

@@ -65,9 +65,9 @@ def as_worker(client: Client) -> None:
 
 def as_resident(client: Client) -> None:
     person = _person()
-    issued = actions.issue_card(person, by=SYSTEM, now=timezone.now())
+    issued = actions.issue_neighbour_card(person, by=SYSTEM, now=timezone.now())
     by = Login.objects.get(pk=_worker().pk)
-    with actions.look(
+    with actions.log_access(
         subjects=[person.uuid],
         field="电话",
         purpose="上门前打电话",
@@ -85,7 +85,7 @@ def with_password(client: Client) -> None:
 
 
 def with_card(client: Client) -> None:
-    issued = actions.issue_card(_person(), by=SYSTEM, now=timezone.now())
+    issued = actions.issue_neighbour_card(_person(), by=SYSTEM, now=timezone.now())
     client.get("/card/", {"t": issued.token})
 
 
@@ -93,7 +93,7 @@ def with_link(client: Client) -> None:
     _rows()
     unit = Group.objects.filter(answers=True).order_by("pk").first()
     assert unit is not None
-    client.get("/in/link/", {"t": actions.make_unit_link(unit, by=SYSTEM, now=timezone.now()).token})
+    client.get("/in/link/", {"t": actions.create_unit_link(unit, by=SYSTEM, now=timezone.now()).token})
     assert OneTimeLink.objects.exists()
 
 
@@ -105,14 +105,14 @@ def at_the_phone(client: Client) -> None:
 
 def with_first_password(client: Client) -> None:
     worker = _worker()
-    first = actions.give_first_password(worker, by=SYSTEM, now=timezone.now())
+    first = actions.issue_initial_password(worker, by=SYSTEM, now=timezone.now())
     client.post("/in/staff/", {"username": worker.username, "password": first})
 
 
 def with_locked_card(client: Client) -> None:
     as_worker(client)
     for _ in range(2):
-        actions.issue_card(_person(), by=SYSTEM, now=timezone.now())
+        actions.issue_neighbour_card(_person(), by=SYSTEM, now=timezone.now())
     Card.objects.filter(revoked_at=None).update(failures=5, locked_at=timezone.now())
 
 
@@ -122,8 +122,8 @@ def with_keys(client: Client) -> None:
     street = Place.objects.get(path="BG/")
     if not ApiKey.objects.exists():
         for name in ("市民热线 · 小程序", "停用了的程序"):
-            made = actions.make_key(street, name=name, scope=ApiKey.Scope.POST, by=SYSTEM, now=timezone.now())
-        actions.revoke_key(made.row, street, by=SYSTEM, now=timezone.now())
+            made = actions.create_api_key(street, name=name, scope=ApiKey.Scope.POST, by=SYSTEM, now=timezone.now())
+        actions.revoke_api_key(made.row, street, by=SYSTEM, now=timezone.now())
 
 
 def key_in_use() -> dict[str, Any]:
@@ -175,15 +175,15 @@ def _requests() -> list[DataRequest]:
         grants=tuple(Grant(verb, "BG/GH/") for verb in ("people.edit", "people.read")),
     )
     more = {"proof": "identity", "by": worker, "now": timezone.now()}
-    wrong = people.Wrong("phone", "", "13800001234")
+    wrong = people.Correction("phone", "", "13800001234")
     asked = [
-        people.ask(person=_person(), kind="copy", note="要给儿子看", key="page-copy", **more),
-        people.ask(person=_person(), kind="correction", wrong=wrong, key="page-correction", **more),
-        people.ask(person=_person(), kind="erasure", key="page-erasure", **more),
-        people.ask(person=_person(), kind="correction", wrong=wrong, key="page-refused", **more),
+        people.create_data_request(person=_person(), kind="copy", note="要给儿子看", key="page-copy", **more),
+        people.create_data_request(person=_person(), kind="correction", wrong=wrong, key="page-correction", **more),
+        people.create_data_request(person=_person(), kind="erasure", key="page-erasure", **more),
+        people.create_data_request(person=_person(), kind="correction", wrong=wrong, key="page-refused", **more),
     ]
     if asked[3].state == DataRequest.State.OPEN:
-        people.refuse(request=asked[3], reason="要看身份证", by=worker, now=timezone.now())
+        people.refuse_data_request(request=asked[3], reason="要看身份证", by=worker, now=timezone.now())
     return asked
 
 
@@ -205,7 +205,10 @@ def card_in_use() -> dict[str, Any]:
     holder = Person.objects.filter(name="杜持卡").first() or people.add_person(
         name="杜持卡", place=_person().place, by=SYSTEM, now=world.NOON
     )
-    card = Card.objects.filter(person=holder).first() or actions.issue_card(holder, by=SYSTEM, now=world.NOON).card
+    card = (
+        Card.objects.filter(person=holder).first()
+        or actions.issue_neighbour_card(holder, by=SYSTEM, now=world.NOON).card
+    )
     return {"card": card.uuid}
 
 

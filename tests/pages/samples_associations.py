@@ -31,12 +31,14 @@ def clubs_and_lessons() -> None:
     now, place, today = timezone.now(), Place.objects.get(path="BG/GH/"), timezone.localdate()
     how: dict[str, Any] = {"by": ONE, "now": now}
     leader = Person.objects.create(name="周雅琴", name_key="周雅琴", place=place, place_path=place.path, added_at=now)
-    search.name(leader)
+    search.index_person(leader)
     terms = replace(filing.USUAL[filing.FILED], starts_on=today, members=1)
     associations.set_terms(step=filing.FILED, terms=terms, **how)
     row = associations.found(about=CHOIR, place=place, leader=leader, **how)
     associations.file(number=row.number, step=filing.FILED, papers=terms.papers, **how)
-    money.record(row.thread, [money.Sum("grant", 1000_00, today, incoming=True, what="街道的扶持金")], **how)
+    money.record_money_lines(
+        row.thread, [money.MoneyLineInput("grant", 1000_00, today, incoming=True, what="街道的扶持金")], **how
+    )
     associations.post(number=row.number, year=today.year, **how)
     idea = associations.found(about=replace(CHOIR, name="楼下象棋社"), place=place, leader=leader, **how)
     associations.apply(number=idea.number, **how)

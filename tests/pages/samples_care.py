@@ -20,7 +20,7 @@ from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.people import search
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office, as_worker
@@ -32,7 +32,7 @@ HELPER = "李志强"
 def helped() -> None:
     """王桂芳 is helped by 李志强, 孙阿婆 is too or by 钱师傅; 周阿婆 is proposed, 赵阿公 waits for both to say yes."""
     now, place = timezone.now(), Place.objects.get(path="BG/GH/3/201/")
-    today = local_day(now)
+    today = to_local_date(now)
     until = today + timedelta(days=90)
     wang, li = Person.objects.get(name="王桂芳"), Person.objects.get(name=HELPER)
     worker = Viewer(
@@ -51,7 +51,7 @@ def helped() -> None:
         )
         for name in ("赵阿公", "周阿婆", "孙阿婆", "钱师傅")
     ]
-    search.name_all(others)
+    search.index_people(others)
     enlist(person=li, said=Offer("party", until, capacity=3, skills=["company"]), by=worker, now=now)
     enlist(person=others[3], said=Offer("volunteer", until, skills=["company"]), by=worker, now=now)
     for person, risk in ((wang, 4), (others[0], 3), (others[2], 2)):
@@ -93,7 +93,7 @@ def as_helper(client: Client) -> None:
     """Signed in with her card."""
     person = Person.objects.get(name=HELPER)
     now = timezone.now()
-    issued = access.issue_card(person, by=SYSTEM, now=now)
+    issued = access.issue_neighbour_card(person, by=SYSTEM, now=now)
     client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
 
 

@@ -10,7 +10,7 @@ from django.utils import timezone
 import tests.pages.samples_meetings as meetings
 from mulin.apps.deliberation import actions
 from mulin.apps.deliberation.models import Duty, Motion
-from mulin.core.gate import PASSER_BY
+from mulin.core.gate import ANONYMOUS
 from mulin.core.groups.models import Group
 from mulin.core.meetings.models import Invitation
 from mulin.core.people.models import Person
@@ -42,7 +42,7 @@ def the_parking() -> None:
             channel="web",
             name=name,
             phone="00000001009",
-            by=PASSER_BY,
+            by=ANONYMOUS,
             now=timezone.now(),
         )
     actions.answer_objections(

@@ -28,7 +28,7 @@ def a_sign_that_is_wrong() -> None:
     )
     signs.put_up(sign=planned, by=SYSTEM, now=now)
     Facility.objects.filter(need="clinic").update(name="桂花卫生服务站")
-    walking.changed()
+    walking.invalidate_walking_map()
 
 
 def gh() -> Mapping[str, Any]:

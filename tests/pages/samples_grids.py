@@ -13,7 +13,7 @@ from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.places.models import Grid, Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.grids import add_grid
 from tests.pages.samples import page
 from tests.pages.samples_voice import as_office, as_worker
@@ -34,7 +34,7 @@ def make_round(kind: str) -> Callable[[], dict[str, Any]]:
     def make() -> dict[str, Any]:
         now, people = timezone.now(), list(Person.objects.filter(name__in=["王桂芳", "李志强"]))
         if not Round.objects.filter(kind=kind).exists():
-            terms = {"title": "寒潮探访", "due_on": local_day(now)}
+            terms = {"title": "寒潮探访", "due_on": to_local_date(now)}
             (made,) = rounds.start_rounds(kind=kind, people=people, by=SYSTEM, now=now, **terms)
             rounds.note_stops(stops=list(made.stops.order_by("pk")[:1]), outcome="skipped", by=SYSTEM, now=now)
         return {"uuid": Round.objects.get(kind=kind).uuid}

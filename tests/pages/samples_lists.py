@@ -9,10 +9,10 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.core.access.models import Login
-from mulin.core.access.viewers import viewer_by_ref
+from mulin.core.access.viewers import get_viewer_by_ref
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.project.imports import history, staging, undoing
 from mulin.project.imports.lists import KINDS, bring_in
 from mulin.project.spreadsheet import read
@@ -44,7 +44,7 @@ def an_import(*, undone: bool = False) -> Any:
     def arguments() -> dict[str, Any]:
         uuid = an_upload("姓名,门牌\n钱多多,3-203\n孙小小,99-1\n")()["uuid"]
         now, owner = timezone.now(), Login.objects.get(username="gh-colleague")
-        by = viewer_by_ref(f"login:{owner.uuid}", today=local_day(now))
+        by = get_viewer_by_ref(f"login:{owner.uuid}", today=to_local_date(now))
         staged = staging.find(UUID(uuid), owner=by.ref, now=now)
         assert staged
         sheet = read(staged.data)

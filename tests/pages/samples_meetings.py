@@ -10,24 +10,24 @@ from django.utils import timezone
 
 import tests.pages.samples_voice  # noqa: F401  its street is made first
 from mulin.core.gate import SYSTEM
-from mulin.core.groups.actions import appoint
+from mulin.core.groups.actions import appoint_to_office
 from mulin.core.groups.models import Group
 from mulin.core.meetings.actions import (
-    Entitled,
-    add_item,
-    call,
-    close,
-    dispose,
-    enlist,
-    invite,
-    open_meeting,
-    post_notice,
-    sign_in,
+    NewRollLine,
+    add_agenda_item,
+    add_to_roll,
+    call_meeting,
+    close_meeting,
+    create_meeting,
+    invite_to_meeting,
+    record_item_result,
+    record_notice_posted,
+    sign_in_attendee,
 )
 from mulin.core.meetings.models import Invitation, Listed
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
 from tests.pages.samples import page, world
 from tests.world import photo
@@ -40,40 +40,42 @@ def three_meetings() -> None:
     now = timezone.now()
     place = Place.objects.get(path="BG/GH/")
     committee = Group.objects.get(key="GH:committee")
-    head = appoint(
+    head = appoint_to_office(
         group=committee,
         title="主任",
         holder_name="俞主任",
-        starts_on=local_day(now) - timedelta(days=300),
+        starts_on=to_local_date(now) - timedelta(days=300),
         by=SYSTEM,
         now=now,
     )
     for which, title in (("wanted", "春季恳谈"), ("begun", "停车怎么停"), ("held", "楼道的灯")):
-        number = open_meeting(
+        number = create_meeting(
             kind="talk", title=title, place=place, convenor=committee, by=SYSTEM, now=now
         ).thread.number
         NUMBERS[which] = number
-        add_item(number=number, title=title, by=SYSTEM, now=now)
+        add_agenda_item(number=number, title=title, by=SYSTEM, now=now)
         if which != "wanted":
             words = "请每幢楼来一位。\n带上想说的话。"
-            call(number=number, starts_at=now - timedelta(hours=1), room="二楼", notice=words, by=SYSTEM, now=now)
-            sign_in(number=number, person=Person.objects.get(name="王桂芳"), by=SYSTEM, now=now)
-            sign_in(number=number, office=head, by=SYSTEM, now=now)
-    dispose(number=NUMBERS["held"], order=1, text="换声控灯，物业下周装。", by=SYSTEM, now=now)
-    close(number=NUMBERS["held"], summary="大家同意换灯。", by=SYSTEM, now=now)
+            call_meeting(
+                number=number, starts_at=now - timedelta(hours=1), room="二楼", notice=words, by=SYSTEM, now=now
+            )
+            sign_in_attendee(number=number, person=Person.objects.get(name="王桂芳"), by=SYSTEM, now=now)
+            sign_in_attendee(number=number, office=head, by=SYSTEM, now=now)
+    record_item_result(number=NUMBERS["held"], order=1, text="换声控灯，物业下周装。", by=SYSTEM, now=now)
+    close_meeting(number=NUMBERS["held"], summary="大家同意换灯。", by=SYSTEM, now=now)
 
 
 @world
 def a_council_to_be_called() -> None:
     now = timezone.now()
     place, committee = Place.objects.get(path="BG/GH/"), Group.objects.get(key="GH:committee")
-    opened = open_meeting(procedure="council", title="北门的灯", place=place, convenor=committee, by=SYSTEM, now=now)
+    opened = create_meeting(procedure="council", title="北门的灯", place=place, convenor=committee, by=SYSTEM, now=now)
     number = NUMBERS["council"] = opened.thread.number
-    add_item(number=number, title="装几盏", by=SYSTEM, now=now)
-    call(number=number, starts_at=now + timedelta(days=5), room="二楼", by=SYSTEM, now=now)
-    enlist(number=number, lines=[Entitled("member", name=f"成员{n}") for n in range(3)], by=SYSTEM, now=now)
-    invite(number=number, unit=committee, by=SYSTEM, now=now)
-    post_notice(number=number, posted_at=now, where="东门宣传栏", photo=photo(), by=SYSTEM, now=now)
+    add_agenda_item(number=number, title="装几盏", by=SYSTEM, now=now)
+    call_meeting(number=number, starts_at=now + timedelta(days=5), room="二楼", by=SYSTEM, now=now)
+    add_to_roll(number=number, lines=[NewRollLine("member", name=f"成员{n}") for n in range(3)], by=SYSTEM, now=now)
+    invite_to_meeting(number=number, unit=committee, by=SYSTEM, now=now)
+    record_notice_posted(number=number, posted_at=now, where="东门宣传栏", photo=photo(), by=SYSTEM, now=now)
 
 
 def as_secretary(client: Client) -> None:

@@ -19,7 +19,7 @@ from mulin.apps.nearby.models import Errand, HomeService, MapFile, Picture, Stud
 from mulin.apps.nearby.rules.rooms import ROOMS, WANTED, Centre
 from mulin.apps.nearby.rules.siting import ROOMS as CENTRE
 from mulin.apps.nearby.rules.siting import SITING, Question
-from mulin.core.gate import PASSER_BY, SYSTEM
+from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.people import search
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Facility, Place, Survey, WayEdit
@@ -44,7 +44,7 @@ def ways_and_facilities() -> None:
     photo = BytesIO()
     Image.new("RGB", (80, 60), "tan").save(photo, "JPEG")
     add_picture(facility=market, data=photo.getvalue(), caption="正门", by=SYSTEM, now=now)
-    report(facility=market, what="hours", words="中午关着门", by=PASSER_BY, now=now)
+    report(facility=market, what="hours", words="中午关着门", by=ANONYMOUS, now=now)
     mark(
         kind="gate", points=[(town.LON, town.LAT)], place_path=home.path, source="看过", name="西门", by=SYSTEM, now=now
     )
@@ -69,7 +69,7 @@ def a_study() -> None:
             name="某人", name_key="某人", household=household, place=household.door,
             place_path=household.door.path, birth_year=1940 + number % 80, added_at=now,
         )  # fmt: skip
-    search.name_all(Person.objects.filter(household=household))
+    search.index_people(Person.objects.filter(household=household))
     study = siting.ask(asked=Question("clinic"), place=place, by=SYSTEM, now=now)
     siting.work_out(number=study.thread.number, now=now)
     siting.ask(asked=Question("clinic", 2), place=place, by=SYSTEM, now=now)

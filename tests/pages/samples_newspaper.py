@@ -13,7 +13,7 @@ from mulin.apps.press.actions.issues import Shape
 from mulin.apps.press.models import Issue, Permit, Slot
 from mulin.core.gate import SYSTEM
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office
 
@@ -21,7 +21,7 @@ from tests.pages.samples_voice import as_office
 @world
 def two_issues() -> None:
     now = timezone.now()
-    shape = Shape(name="桂花报", day=local_day(now), pages=2)
+    shape = Shape(name="桂花报", day=to_local_date(now), pages=2)
     for place, out in (("BG/GH/", True), ("BG/", False)):
         issue = issues.begin(place=Place.objects.get(path=place), shape=shape, by=SYSTEM, now=now)
         issues.lay_out(uuid=issue.uuid, version=issue.version, now=now)

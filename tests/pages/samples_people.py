@@ -6,12 +6,12 @@ from datetime import timedelta
 from typing import Any
 
 from mulin.core.gate import SYSTEM
-from mulin.core.people.actions import add_person, delegate, give_consent, mark_left, merge_people
-from mulin.core.people.actions.mark_kinds import propose_kind
-from mulin.core.people.actions.marks import add_mark
-from mulin.core.people.actions.particulars import edit_particulars, set_identity_number
-from mulin.core.people.guests import find_or_make_guest
-from mulin.core.people.handovers import log_handover
+from mulin.core.people.actions import add_person, create_delegation, merge_people, record_consent, record_departure
+from mulin.core.people.actions.mark_kinds import propose_mark_kind
+from mulin.core.people.actions.marks import add_resident_mark
+from mulin.core.people.actions.particulars import set_identity_number, update_particulars
+from mulin.core.people.guests import get_or_create_guest
+from mulin.core.people.handovers import log_data_handover
 from mulin.core.people.models import Mark, MarkKind, Person, Vacancy
 from mulin.core.places.models import Place
 from tests.pages.samples import not_a_page, page
@@ -36,13 +36,13 @@ def gone() -> dict[str, Any]:
     person = Person.objects.filter(name="孟秋月").first() or add_person(
         name="孟秋月", place=Person.objects.get(name="王桂芳").place, by=SYSTEM, now=NOON
     )
-    return {"uuid": mark_left(person=person, by=SYSTEM, now=NOON).uuid}
+    return {"uuid": record_departure(person=person, by=SYSTEM, now=NOON).uuid}
 
 
 def agreed() -> dict[str, Any]:
     """She said yes to something."""
     said = {"purpose": "photo", "wording": "可以用我的照片", "by": SYSTEM, "now": NOON}
-    return {"uuid": give_consent(person=Person.objects.get(name="王桂芳"), **said).uuid}
+    return {"uuid": record_consent(person=Person.objects.get(name="王桂芳"), **said).uuid}
 
 
 def merged() -> dict[str, Any]:
@@ -57,7 +57,7 @@ def merged() -> dict[str, Any]:
 def entrusted() -> dict[str, Any]:
     """A neighbour acts for her."""
     principal, proxy = Person.objects.get(uuid=merged()["uuid"]), Person.objects.get(name="王桂芳")
-    row = principal.delegations_given.first() or delegate(
+    row = principal.delegations_given.first() or create_delegation(
         principal=principal, delegate=proxy, purposes=["photo"], starts_on=NOON.date(), by=SYSTEM, now=NOON
     )
     return {"uuid": row.uuid}
@@ -68,8 +68,10 @@ def vacant() -> dict[str, Any]:
     if not Vacancy.objects.exists():
         home = Person.objects.get(name="王桂芳").place
         principal, proxy = (add_person(name=name, place=home, by=SYSTEM, now=NOON) for name in ("车玉英", "车向远"))
-        delegate(principal=principal, delegate=proxy, purposes=["voice"], starts_on=NOON.date(), by=SYSTEM, now=NOON)
-        mark_left(person=proxy, by=SYSTEM, now=NOON)
+        create_delegation(
+            principal=principal, delegate=proxy, purposes=["voice"], starts_on=NOON.date(), by=SYSTEM, now=NOON
+        )
+        record_departure(person=proxy, by=SYSTEM, now=NOON)
     return {"uuid": Vacancy.objects.earliest("pk").uuid}
 
 
@@ -77,7 +79,7 @@ def guest() -> dict[str, Any]:
     """A guest who has a resident's name."""
     twice()
     home = Person.objects.get(name="王桂芳").place_path
-    return {"uuid": find_or_make_guest(name="柳春燕", phone="13800009876", place_path=home, now=NOON).uuid}
+    return {"uuid": get_or_create_guest(name="柳春燕", phone="13800009876", place_path=home, now=NOON).uuid}
 
 
 page("people:guests", lambda: guest() and {}, sign_in=as_worker, desk=True)
@@ -95,10 +97,12 @@ def marked() -> dict[str, Any]:
         person = add_person(name="戚桂英", place=Person.objects.get(name="王桂芳").place, **how)
         set_identity_number(person=person, number="990101193503080124", **how)
         values = {"relation": "mother", "ethnicity": "汉族", "hukou_kind": "rural", "hukou_address": "桂花村六组十二号"}
-        edit_particulars(person=person, values=values, **how)
-        add_mark(person=person, kind="dibao", by=SYSTEM, now=NOON - timedelta(days=365))
-        add_mark(person=person, kind="disabled", value="二级", **how)
-        log_handover([person], recipient="区民政局", purpose="发高龄津贴", columns=["姓名"], viewer=SYSTEM, now=NOON)
+        update_particulars(person=person, values=values, **how)
+        add_resident_mark(person=person, kind="dibao", by=SYSTEM, now=NOON - timedelta(days=365))
+        add_resident_mark(person=person, kind="disabled", value="二级", **how)
+        log_data_handover(
+            [person], recipient="区民政局", purpose="发高龄津贴", columns=["姓名"], viewer=SYSTEM, now=NOON
+        )
     return {"uuid": person.uuid}
 
 
@@ -114,7 +118,7 @@ def marks_due() -> dict[str, Any]:
 def proposed() -> dict[str, Any]:
     """A column of the community's own waits for approval."""
     said: dict[str, Any] = {"purpose": "安排节日探访", "ground": "居民委员会组织法第十条", "months": 12}
-    kind = MarkKind.objects.filter(name="空巢").first() or propose_kind(
+    kind = MarkKind.objects.filter(name="空巢").first() or propose_mark_kind(
         place=Place.objects.get(path="BG/GH/"), name="空巢", by=SYSTEM, now=NOON, **said
     )
     return {"uuid": kind.uuid}

@@ -16,7 +16,7 @@ from mulin.apps.press.rules.blocks import Count, Facts, Heading, Paragraph, Pict
 from mulin.core.gate import Grant, Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import NUMBERS, as_office, as_worker
 from tests.world import photo
@@ -32,7 +32,7 @@ LIGHT = "楼道灯亮了，王奶奶晚上敢下楼了"
 def written() -> None:
     """One of each: a draft sent back, one to look at, one that waits for its day, published, put right, withdrawn."""
     now, place = timezone.now(), Place.objects.get(path="BG/GH/")
-    month = (str(local_day(now) - timedelta(days=30)), str(local_day(now)))
+    month = (str(to_local_date(now) - timedelta(days=30)), str(to_local_date(now)))
     whole = (
         Paragraph("三幢二单元的灯坏了两个月，昨天下午换好了。"),
         Picture(1, "新换的灯"),
@@ -52,7 +52,10 @@ def written() -> None:
         "notice": (
             "published",
             Wording(
-                "周五停水半天", (Paragraph("请先存一点水。"), told), "notice", until=local_day(now) + timedelta(days=9)
+                "周五停水半天",
+                (Paragraph("请先存一点水。"), told),
+                "notice",
+                until=to_local_date(now) + timedelta(days=9),
             ),
         ),
         "gone": ("withdrawn", Wording("写错了的一篇", (Paragraph("地方写错了。"),))),

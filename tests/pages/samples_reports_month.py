@@ -8,7 +8,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
 from tests.pages.samples import not_a_page, page, world
 
@@ -27,7 +27,7 @@ def shapes() -> None:
 
 
 def this_month() -> dict[str, Any]:
-    return {"text": f"{local_day(timezone.now()):%Y-%m}"}
+    return {"text": f"{to_local_date(timezone.now()):%Y-%m}"}
 
 
 page("reports:month", this_month, sign_in=as_office, desk=True)

@@ -29,19 +29,19 @@ def three_rooms() -> None:
     people = [add_person(name=name, place=place, by=SYSTEM, now=then) for name in ("陆春梅", "沈国强", "顾秀英")]
     for which in ("before", "voting", "few"):
         how: dict[str, Any] = {"by": SYSTEM, "now": then}
-        row = actions.open_meeting(procedure="council", title="北门怎么开", place=place, convenor=committee, **how)
+        row = actions.create_meeting(procedure="council", title="北门怎么开", place=place, convenor=committee, **how)
         number = ROOMS[which] = row.thread.number
         for order, title in enumerate(("北门装刷卡道闸", "东边绿地划车位"), 1):
-            actions.add_item(number=number, title=title, **how)
-            actions.send_material(number=number, order=order, text="两种报价", **how)
-        actions.call(number=number, starts_at=start, room="二楼", **how)
-        actions.enlist(number=number, lines=[actions.Entitled("member", one) for one in people], **how)
-        actions.post_notice(number=number, posted_at=then, where="东门", **how)
+            actions.add_agenda_item(number=number, title=title, **how)
+            actions.publish_item_material(number=number, order=order, text="两种报价", **how)
+        actions.call_meeting(number=number, starts_at=start, room="二楼", **how)
+        actions.add_to_roll(number=number, lines=[actions.NewRollLine("member", one) for one in people], **how)
+        actions.record_notice_posted(number=number, posted_at=then, where="东门", **how)
         if which == "before":
             continue
         how = {"number": number, "by": SYSTEM, "now": start + timedelta(minutes=5)}
-        seats = [actions.sign_in(person=one, **how).uuid for one in people]
-        actions.open_session(**how)
+        seats = [actions.sign_in_attendee(person=one, **how).uuid for one in people]
+        actions.open_meeting_sitting(**how)
         ask(item=1, seat=seats[2], side="against", **how)
         note(item=1, seat=seats[0], words="门口晚上没有灯", **how)
         list_options(item=1, money=800_000, options=[("道闸", 500_000), ("路灯", 400_000), ("坡道", 90_000)], **how)
@@ -50,7 +50,7 @@ def three_rooms() -> None:
         second(motion=motion.uuid, seat=seats[1], **how)
         if which == "few":
             for seat in seats[1:]:
-                actions.sign_out(seat=seat, **how)
+                actions.sign_out_attendee(seat=seat, **how)
 
 
 def of(which: str) -> Any:

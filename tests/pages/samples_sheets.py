@@ -13,11 +13,11 @@ from mulin.apps.sheets.actions import collections, fills
 from mulin.apps.sheets.models import Answer, Collection, Fill
 from mulin.apps.sheets.queries.fills import open_fill
 from mulin.core.access.models import Login
-from mulin.core.access.viewers import viewer_by_ref
+from mulin.core.access.viewers import get_viewer_by_ref
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.apps.sheets.desks import build_sheet
 from tests.pages.samples import page
 from tests.pages.samples_voice import as_office, as_worker
@@ -28,7 +28,7 @@ COUNTS = build_sheet("人口统计表", "指标 人数 其中：女", "老年人
 
 def _find_viewer(username: str, sign_in: Callable[[Client], object]) -> Viewer:
     sign_in(Client())
-    return viewer_by_ref(f"login:{Login.objects.get(username=username).uuid}", today=local_day(timezone.now()))
+    return get_viewer_by_ref(f"login:{Login.objects.get(username=username).uuid}", today=to_local_date(timezone.now()))
 
 
 def _start(data: bytes, title: str, path: str, by: Viewer) -> Fill:
@@ -48,7 +48,7 @@ def a_collection() -> dict[str, Any]:
         opened = open_fill(fill, by, now)
         assert opened
         asked = list(Place.objects.filter(path__in=["BG/GH/", "BG/YX/"]))
-        due = local_day(now) + timedelta(days=5)
+        due = to_local_date(now) + timedelta(days=5)
         collections.send_form(fill=fill, opened=opened, communities=asked, due_on=due, note="周五前报", by=by, now=now)
     return {"uuid": Collection.objects.get().uuid}
 

@@ -13,7 +13,7 @@ from mulin.apps.surveys.actions.running import Plan
 from mulin.core.access.capabilities import ROLES
 from mulin.core.gate import Grant, Viewer
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.apps.surveys.surveys import LONG, QUESTIONS, asked_of, closed, finished
 from tests.browsers import signed_in
 from tests.pages.samples import not_a_page, page, world
@@ -30,7 +30,7 @@ def as_office(client: Client) -> None:
 def surveys_in_small() -> None:
     """One in preparation, one that runs."""
     now = timezone.now()
-    today = local_day(now)
+    today = to_local_date(now)
     verbs = ROLES["office"].verbs
     clerk = Viewer(ref="login:made-up", grants=tuple(Grant(verb, "BG/") for verb in verbs))
     place = Place.objects.get(path="BG/")

@@ -72,8 +72,8 @@ def asked() -> Mapping[str, Any]:
 @world
 def a_team() -> None:
     gh, now = Place.objects.get(path="BG/GH/"), timezone.now()
-    row = groups.found_group(key="GH:team", kind="team", name="桂花义工队", place=gh, by=SYSTEM, now=now)
-    groups.join(group=row, person=Person.objects.get(name="王桂芳"), by=SYSTEM, now=now)
+    row = groups.create_group(key="GH:team", kind="team", name="桂花义工队", place=gh, by=SYSTEM, now=now)
+    groups.add_group_member(group=row, person=Person.objects.get(name="王桂芳"), by=SYSTEM, now=now)
 
 
 @world

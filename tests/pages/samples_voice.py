@@ -21,11 +21,11 @@ from mulin.apps.voice.actions.whereabouts import Where
 from mulin.apps.voice.models import CallRequest, Commitment, Learnt, Route, Sheet
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login
-from mulin.core.access.viewers import SLIPS, viewer_of
+from mulin.core.access.viewers import SLIPS, build_login_viewer
 from mulin.core.gate import Grant
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests import world as street
 from tests.browsers import signed_in
 from tests.pages.samples import not_a_page, page, world
@@ -45,7 +45,7 @@ def a_year_in_small() -> None:
     """One matter on its way, one done and waiting to be judged, one voice nobody has answered."""
     made = street.build()
     now = timezone.now()
-    due = local_day(now) + timedelta(days=2)
+    due = to_local_date(now) + timedelta(days=2)
     for which, words in SAID.items():
         speaker = Speaker(person=made.wang)
         slip = intake.record(
@@ -113,7 +113,7 @@ def a_year_in_small() -> None:
         number=joined.thread.number, category="shared", reason="是公共设施", by=made.worker, now=now
     )
     assert learnt.right_share == "89.1 %"
-    duty = {"category": "green", "starts_on": local_day(now), "source": "物业服务合同", "set_by": made.clerk.ref}
+    duty = {"category": "green", "starts_on": to_local_date(now), "source": "物业服务合同", "set_by": made.clerk.ref}
     Route.objects.create(place=made.gh, place_path=made.gh.path, unit=made.property, set_at=now, **duty)
     answering.want_call(number=NUMBERS["running"], text="问她周六在不在家", by=made.unit, now=now)
     answering.deliver(
@@ -134,17 +134,17 @@ def sheet_of(form: str) -> dict[str, Any]:
 def a_diary() -> None:
     """An entry with a person, a thing pressed for, and a voice drawn from it."""
     now = timezone.now()
-    worker = viewer_of(Login.objects.get(username="gh-worker"), today=local_day(now))
+    worker = build_login_viewer(Login.objects.get(username="gh-worker"), today=to_local_date(now))
     worker = replace(worker, grants=tuple(Grant(verb, "BG/GH/") for verb in ROLES["worker"].verbs))
     community = Place.objects.get(path="BG/GH/")
-    pressed = entries.Settled("watched", whom="物业", due_on=local_day(now) - timedelta(days=1))
+    pressed = entries.Settled("watched", whom="物业", due_on=to_local_date(now) - timedelta(days=1))
     note = entries.Note(
         text="灯不亮，儿子不在身边。\n" * 3,
         community=community,
         door="3-201",
         heard_at=now,
         written_at=now,
-        follow_on=local_day(now),
+        follow_on=to_local_date(now),
         settled=pressed,
         uuid=ENTRY,
     )

@@ -10,12 +10,12 @@ from django.utils import timezone
 from mulin.apps.culture.actions import cardless, planning, rolls, signing
 from mulin.apps.culture.actions.planning import Words
 from mulin.apps.culture.models import Activity
-from mulin.core.access.actions import issue_card
-from mulin.core.gate import PASSER_BY, SYSTEM
+from mulin.core.access.actions import issue_neighbour_card
+from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records import money
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.apps.culture.classes import NAMES, Class, neighbours, room
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office
@@ -35,11 +35,13 @@ def activities() -> None:
     rolls.take(order=1, came=[people[4], "路过的邻居"], number=course.number, by=SYSTEM, now=now)
     for name in (NAMES[4], "马兰"):
         said = {"name": name, "door": "3 幢 201", "phone": "00000001077"}
-        cardless.sign_up(number=course.number, by=PASSER_BY, now=now, **said)
+        cardless.sign_up(number=course.number, by=ANONYMOUS, now=now, **said)
     words = Words(FESTIVAL, rain_plan="搬进活动室", hope="新老邻居认识一下", hoped=200)
     festival = Class(gh, day=0, kind="festival", room=room("桂花园", None), words=words)
     Class(gh, day=0, kind="stall", helpers=2, parent=festival.row, words=Words("茶水摊", needs="热水、纸杯"))
-    sums = [money.Sum("food", 12_000, local_day(now), False, "茶叶", planned) for planned in (True, False)]
+    sums = [
+        money.MoneyLineInput("food", 12_000, to_local_date(now), False, "茶叶", planned) for planned in (True, False)
+    ]
     planning.book(sums=sums, number=festival.number, by=SYSTEM, now=now)
 
 
@@ -48,7 +50,7 @@ def of(title, **more):
 
 
 def as_pupil(client: Client) -> None:
-    issued = issue_card(Person.objects.get(name=NAMES[2]), by=SYSTEM, now=timezone.now())
+    issued = issue_neighbour_card(Person.objects.get(name=NAMES[2]), by=SYSTEM, now=timezone.now())
     assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
 
 

@@ -9,9 +9,9 @@ from django.utils import timezone
 
 from mulin.apps.election.actions import boxes, candidates, counting, voters
 from mulin.apps.election.models import Election, Seat, Voter
-from mulin.core.access.actions import issue_card
+from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.gate import SYSTEM
-from mulin.core.groups.actions import found_group
+from mulin.core.groups.actions import create_group
 from mulin.core.groups.models import Group
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
@@ -39,7 +39,7 @@ def elections() -> None:
 
     place = Place.objects.get(path="BG/YX/")
     poll = Poll(
-        found_group(key=COUNTING, kind="branch", name="银杏里党支部", place=place, by=SYSTEM, now=timezone.now()),
+        create_group(key=COUNTING, kind="branch", name="银杏里党支部", place=place, by=SYSTEM, now=timezone.now()),
         "party",
     )
     voters.enrol(people=[f"党员{n}" for n in range(12)], ground="member", **poll.how)
@@ -65,7 +65,7 @@ def sit(role, client: Client, table=1) -> None:
 
 
 def as_voter(client: Client) -> None:
-    issued = issue_card(Person.objects.get(name=VOTER), by=SYSTEM, now=timezone.now())
+    issued = issue_neighbour_card(Person.objects.get(name=VOTER), by=SYSTEM, now=timezone.now())
     assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
 
 

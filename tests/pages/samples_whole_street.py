@@ -23,7 +23,7 @@ def distances() -> None:
     mapped = Place.objects.get(path="BG/GH/3/")
     for code in map(str, range(1101, 1111)):  # a figure of fewer than ten doors has no list
         add_place(parent=mapped, kind=Kind.DOOR, code=code, name=f"{code}室", by=SYSTEM, now=now)
-    measuring.keep(now=now)
+    measuring.store_monthly_indicators(now=now)
 
 
 page("distances")

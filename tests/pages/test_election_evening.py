@@ -109,4 +109,4 @@ def test_the_evening(live_server: LiveServer, devices: list[Page]) -> None:
     send(keeper, "offices")
     judge.goto(url + reverse("community", args=["GH"]))
     expect(judge.locator("[aria-labelledby=holders] li > b")).to_have_text(["丁一", "刘四", "李五", "冯三", "陈六"])
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []

@@ -15,7 +15,7 @@ from playwright.sync_api import Page, expect
 
 from mulin.apps.voice.models import Matter
 from mulin.core.access.models import Login, SecondFactor
-from mulin.core.jobs.running import run_one
+from mulin.core.jobs.running import run_next_job
 from mulin.core.people.models import Person
 from mulin.core.records import checks
 from mulin.project.steward import let_in
@@ -105,7 +105,7 @@ def set_up(page: Page, checklist: str) -> None:
     press(page, "备份", "link")
     press(page, "现在备份")
     page.goto("about:blank")  # its progress bar would ask the database while the backup reads it
-    while run_one(timezone.now):
+    while run_next_job(timezone.now):
         pass
     page.goto(checklist)
     expect(page.locator("main")).to_contain_text("8 步做好了 7 步")
@@ -174,5 +174,5 @@ def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp
         page.locator(f"input[name={field}][value='{value}']").check()
     press(page, "评好了")
     assert list(Matter.objects.values_list("phase", "outcome")) == [("closed", "solved")]
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
     cache.clear()

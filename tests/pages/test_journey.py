@@ -16,7 +16,7 @@ from mulin.apps.voice.models import Matter
 from mulin.core.access.models import Login
 from mulin.core.places.models import Place
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
 from tests.world import photo
 
@@ -46,7 +46,7 @@ def send(page: Page, button: str) -> None:
 @pytest.mark.parametrize("script", [True, pytest.param(False, marks=pytest.mark.soak)])
 def test_said_promised_delivered_not_solved_and_reopened(server: LiveServer, windows: Window, *, script: bool) -> None:
     community = Place.objects.get(code="GH")
-    due = (local_day(timezone.now()) + timedelta(days=2)).isoformat()
+    due = (to_local_date(timezone.now()) + timedelta(days=2)).isoformat()
 
     resident = windows(server, "m", script=script)
     resident.goto(f"{server.url}/say/")
@@ -125,4 +125,4 @@ def test_said_promised_delivered_not_solved_and_reopened(server: LiveServer, win
     resident = windows(server, "m", script=script, cookies=carried(her))
     resident.goto(f"{server.url}/slip/{said}/")
     assert "明天再补一次" in resident.locator("main section").first.inner_text()
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []

@@ -16,7 +16,7 @@ from mulin.apps.voice.actions import answering
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests import world as street
 from tests.apps.voice.test_recordings import list_files, run_jobs
 from tests.pages.phones import Phone, cut_off, until
@@ -91,7 +91,7 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     worker.get_by_role("button", name="受理", exact=True).click()
     worker.wait_for_url("**/desk/matter/**")
     unit = {"number": number, "by": world.unit, "now": timezone.now()}
-    answering.promise(what="补好", due=local_day(timezone.now()) + timedelta(days=2), **unit)
+    answering.promise(what="补好", due=to_local_date(timezone.now()) + timedelta(days=2), **unit)
     answering.deliver(commitment=Commitment.objects.get().uuid, text="补好了", photos=[Photo(street.photo())], **unit)
 
     her.goto(f"{phone.url}/slip/{number}/")
@@ -106,7 +106,7 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     her.get_by_role("button", name="收回并删掉原话").click()
     expect(her.get_by_text("原话已经按您的要求删掉了")).to_be_visible()
     assert list_files() == []
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_silence_and_a_microphone_that_never_opens(phones: Phones) -> None:

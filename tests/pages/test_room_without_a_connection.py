@@ -94,7 +94,7 @@ def test_remarks_and_a_motion_written_without_a_connection_are_there_once(laptop
     assert said == {("北门晚上没有灯", "陆春梅"), ("垃圾没人收", "沈国强"), ("车没地方停", "顾秀英")}
     assert Voice.objects.count() == Remark.objects.count() == 3
     assert Motion.objects.get().state == "passed"
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_whole_evening_without_a_connection(laptop: Laptop) -> None:
@@ -120,7 +120,7 @@ def test_a_whole_evening_without_a_connection(laptop: Laptop) -> None:
     assert Attendance.objects.count() == 5
     assert Remark.objects.get().seat.name == "陆春梅"
     assert Motion.objects.get().state == "passed"
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 SLOW = """

@@ -33,10 +33,12 @@ def test_no_policy_hides_from_staff_what_it_shows_a_passer_by(sampled: Callable[
     sampled()
     staff = [viewer(role, Place.objects.get(path=path)) for role, path in STAFF]
     public, hidden = 0, []
-    for model, purpose in product(gate.policies(), ("read", "list", "search")):
+    for model, purpose in product(gate.get_registered_policies(), ("read", "list", "search")):
         rows = model.objects.all()  # type: ignore[attr-defined]
-        if shown := set(gate.visible(rows, gate.PASSER_BY, purpose)):
+        if shown := set(gate.filter_visible(rows, gate.ANONYMOUS, purpose)):
             public += 1
-            hidden += [(model, purpose, one.name) for one in staff if shown - set(gate.visible(rows, one, purpose))]
+            hidden += [
+                (model, purpose, one.name) for one in staff if shown - set(gate.filter_visible(rows, one, purpose))
+            ]
     assert public > 60
     assert hidden == []

@@ -17,8 +17,8 @@ from mulin.apps.voice.models import Round, Voice
 from mulin.core.meetings.models import Attendance
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.places.walking import ground
-from mulin.core.records.days import local_day, midnight
+from mulin.core.places.walking import load_walking_map
+from mulin.core.records.days import start_of_day, to_local_date
 from mulin.engines import reach
 
 DAY = timedelta(days=1)
@@ -45,11 +45,11 @@ class Recount:
             self.values[key, place].append(int(value))
 
     def within(self, at, months=1):
-        day = local_day(at) if at else date.min
+        day = to_local_date(at) if at else date.min
         return 0 <= (self.first.year - day.year) * 12 + self.first.month - day.month < months
 
     def by_the_end(self, at):
-        return at is not None and local_day(at) <= self.last
+        return at is not None and to_local_date(at) <= self.last
 
     def here(self, person):
         left = self.people[person].left_on
@@ -86,11 +86,14 @@ class Recount:
             if not one.walk_guessed:
                 self.add("walk", self.people[one.person_id].place_path, max(1, (one.walk + 59) // 60))
         for one in Visit.objects.select_related("pair").order_by("-state"):
-            if one.state in {"ended", "confirmed"} and self.first - 30 * DAY <= local_day(one.ended_at) <= self.last:
-                visits[one.pair.person_id][local_day(one.ended_at)] = one.state == "confirmed"
+            if (
+                one.state in {"ended", "confirmed"}
+                and self.first - 30 * DAY <= to_local_date(one.ended_at) <= self.last
+            ):
+                visits[one.pair.person_id][to_local_date(one.ended_at)] = one.state == "confirmed"
         for person in helped:
             every = needs[person].every if person in needs else 7
-            began = min(local_day(one.began_at) for one in pairs if one.person_id == person)
+            began = min(to_local_date(one.began_at) for one in pairs if one.person_id == person)
             due, seen = began + min(every, 7) * DAY, visits[person]
             if due > self.last and not seen:
                 continue
@@ -101,7 +104,7 @@ class Recount:
             self.add("visited", self.people[person].place_path, not late)
 
     def contacts(self):
-        end = midnight(self.last + DAY)
+        end = start_of_day(self.last + DAY)
         named = [
             one.place_path for one in Contact.objects.all() if one.starts_on <= self.last < (one.ends_on or date.max)
         ]
@@ -119,7 +122,7 @@ class Recount:
                 self.add("contact", door, False)
 
     def nearby(self):
-        known = ground(midnight(self.last))
+        known = load_walking_map(start_of_day(self.last))
         if known is None:
             return
         held = [one for one in Occasion.objects.all() if self.within(one.starts_at, 3) and not one.cancelled]
@@ -164,7 +167,11 @@ class Recount:
 
     def survey(self):
         for one in Survey.objects.filter(yearly=1).exclude(opened_at=None):
-            if self.first <= min(one.closes_on, local_day(one.closed_at) if one.closed_at else date.max) <= self.last:
+            if (
+                self.first
+                <= min(one.closes_on, to_local_date(one.closed_at) if one.closed_at else date.max)
+                <= self.last
+            ):
                 for drawn in (it for it in one.invitations.all() if it.stratum and it.outcome != "empty"):
                     self.add("not-asked", drawn.place_path, drawn.outcome not in {"answered", "refused"})
                 for form in (it for it in one.answers.all() if it.stratum and not it.replaced_at):

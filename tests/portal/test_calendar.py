@@ -10,8 +10,8 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.core.gate import SYSTEM
-from mulin.core.meetings.actions import call, cancel, open_meeting
-from mulin.core.records.days import local_day
+from mulin.core.meetings.actions import call_meeting, cancel_meeting, create_meeting
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import CalendarDay
 from tests.apps.deliberation.conftest import story as story  # noqa: PLC0414 - a fixture
 from tests.apps.deliberation.story import Story
@@ -33,7 +33,7 @@ def events(text: str) -> dict[str, str]:
 
 
 def test_calendars_follow_what_is_called_and_what_is_cancelled(story: Story) -> None:
-    wanted = open_meeting(kind="talk", title="还没定", place=story.place, by=SYSTEM, now=timezone.now())
+    wanted = create_meeting(kind="talk", title="还没定", place=story.place, by=SYSTEM, now=timezone.now())
     browser = signed_in("gh-colleague", "secretary", story.place)
     assert body("/calendar.ics") == body("/calendar.ics", browser), "a cookie changed the answer"
     found = events(body("/calendar.ics?place=BG/GH/"))
@@ -54,10 +54,10 @@ def test_a_month_that_is_none_is_this_one(story: Story, month: str) -> None:
 
 def test_a_cancelled_meeting_leaves_the_calendars_it_stands_in(story: Story) -> None:
     now = timezone.now()
-    number = open_meeting(kind="talk", title="春游", place=story.place, by=SYSTEM, now=now).thread.number
-    call(number=number, starts_at=now + timedelta(days=5), room="门口", by=SYSTEM, now=now)
+    number = create_meeting(kind="talk", title="春游", place=story.place, by=SYSTEM, now=now).thread.number
+    call_meeting(number=number, starts_at=now + timedelta(days=5), room="门口", by=SYSTEM, now=now)
     before = events(body("/calendar.ics"))[number]
-    cancel(number=number, reason="下雨", by=SYSTEM, now=now + timedelta(minutes=1))
+    cancel_meeting(number=number, reason="下雨", by=SYSTEM, now=now + timedelta(minutes=1))
     after = events(body("/calendar.ics"))[number]
     assert ("STATUS:CONFIRMED" in before, "STATUS:CANCELLED" in after) == (True, True)
     assert "下雨" in body(f"/meetings/{number}/")
@@ -68,7 +68,7 @@ def test_a_calendar_is_of_a_community_not_of_a_door(story: Story) -> None:
 
 
 def test_a_month_begins_with_today_and_keeps_what_is_over(story: Story) -> None:
-    today = local_day(timezone.now())
+    today = to_local_date(timezone.now())
     for day, name in ((today.replace(day=1), "头一天"), (today, "今天放假")):
         facts = {"works": False, "source": "通知", "set_by": "system", "set_at": timezone.now()}
         CalendarDay.objects.create(year=day.year, day=day, name=name, **facts)

@@ -14,7 +14,7 @@ from mulin.portal import charts
 @given(st.lists(st.integers(0, 10**9), min_size=1, max_size=4), st.integers(0, 10**9))
 def test_parts_lie_end_to_end_and_never_leave_the_drawing(values: list[int], more: int) -> None:
     most = sum(values) + more
-    drawn = charts.parts(values, most)
+    drawn = charts.compute_bar_segments(values, most)
     assert [part.value for part in drawn] == values
     edge = 0
     for part in drawn:
@@ -27,7 +27,7 @@ def test_parts_lie_end_to_end_and_never_leave_the_drawing(values: list[int], mor
 
 
 def test_bars_carry_their_figures_and_names() -> None:
-    drawn = charts.bars("今年收到的话", [("停车", 50), ("<b>", 100), ("其他", 0)], unit="句")
+    drawn = charts.render_bar_chart("今年收到的话", [("停车", 50), ("<b>", 100), ("其他", 0)], unit="句")
     assert re.findall(r'class="chart__bar"[^>]*width="(\d+)"', drawn) == ["500", "1000", "0"]
     assert "50 句" in drawn
     assert "&lt;b&gt;" in drawn
@@ -36,7 +36,7 @@ def test_bars_carry_their_figures_and_names() -> None:
 
 
 def test_stacked_bars_keep_the_order_of_the_key() -> None:
-    drawn = charts.stacked("办得怎样", ["解决了", "没解决"], [("甲", [3, 1]), ("乙", [0, 2])])
+    drawn = charts.render_stacked_bar_chart("办得怎样", ["解决了", "没解决"], [("甲", [3, 1]), ("乙", [0, 2])])
     assert re.findall(r'class="chart__part--(\d)" x="(\d+)" y="2" width="(\d+)"', drawn) == [
         ("1", "0", "750"),
         ("2", "750", "250"),
@@ -50,10 +50,10 @@ def test_stacked_bars_keep_the_order_of_the_key() -> None:
 
 def test_what_cannot_be_drawn_is_refused() -> None:
     with pytest.raises(ValueError, match="less than nothing"):
-        charts.parts([1, -1], 5)
+        charts.compute_bar_segments([1, -1], 5)
     with pytest.raises(ValueError, match="at most 4"):
-        charts.stacked("多", ["a", "b", "c", "d", "e"], [])
+        charts.render_stacked_bar_chart("多", ["a", "b", "c", "d", "e"], [])
 
 
 def test_nothing_to_show_is_no_error() -> None:
-    assert "<table" in charts.bars("空", [("甲", 0)])
+    assert "<table" in charts.render_bar_chart("空", [("甲", 0)])

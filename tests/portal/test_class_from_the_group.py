@@ -10,7 +10,7 @@ from django.test import Client
 from mulin.apps.culture.actions import places
 from mulin.apps.culture.models import Activity
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day, seal_until
+from mulin.core.records.days import record_missing_daily_checksums, to_local_date
 from tests.apps.culture.classes import at, neighbours
 from tests.browsers import signed_in
 from tests.portal.test_everyday_tasks import Walk
@@ -52,7 +52,7 @@ def test_from_announcing_to_the_posted_draw(take_sign_ups: Any, presses: int, ti
     worker = signed_in("gh-worker", "worker", world.gh)
     announcing = Walk(worker)
     announcing.follow("发布活动")
-    when = {"day": str(local_day(at(5))), "starts": "9:00", "ends": "11:00", "spot": "二楼"}
+    when = {"day": str(to_local_date(at(5))), "starts": "9:00", "ends": "11:00", "spot": "二楼"}
     announcing.submit("发布活动", kind="course", title="手机课", places="20", **when)
     assert "不用邻里卡" in copy_post(announcing)
     course = Activity.objects.get()
@@ -62,7 +62,7 @@ def test_from_announcing_to_the_posted_draw(take_sign_ups: Any, presses: int, ti
 
     closing, night, morning = at(2, 17), at(3, 0.1), at(3, 9)
     places.advance(now=closing)
-    seal_until(local_day(night), now=night)
+    record_missing_daily_checksums(to_local_date(night), now=night)
     places.advance(now=night)
     time_machine.move_to(morning)
     posting = Walk(signed_in("gh-colleague", "worker", world.gh))
@@ -73,4 +73,4 @@ def test_from_announcing_to_the_posted_draw(take_sign_ups: Any, presses: int, ti
 
     posting.follow("张贴抽签结果")
     posting.submit("确认已张贴")
-    assert Activity.objects.get().posted_on == local_day(morning)
+    assert Activity.objects.get().posted_on == to_local_date(morning)

@@ -17,15 +17,15 @@ from mulin.apps.surveys.actions.answers import Filled
 from mulin.apps.surveys.rules.questions import Question
 from mulin.apps.voice.actions import intake
 from mulin.core import jobs, measuring, news
-from mulin.core.gate import PASSER_BY, SYSTEM
-from mulin.core.jobs.running import run_one
+from mulin.core.gate import ANONYMOUS, SYSTEM
+from mulin.core.jobs.running import run_next_job
 from mulin.core.people import actions as people
 from mulin.core.people import search, taking_part
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility, Place
 from mulin.core.records import appendonly, checks, definitions, figures
-from mulin.core.records.days import local_day, midnight, seal_day
-from mulin.core.records.definitions import Case, Shape, shifted
+from mulin.core.records.days import record_daily_checksum, start_of_day, to_local_date
+from mulin.core.records.definitions import Aggregation, Observation, shift_month
 from mulin.core.records.models import Measured, Thread
 from mulin.core.refusals import Refusal
 from mulin.project import nightly, verifying
@@ -44,7 +44,7 @@ MARCH, APRIL = date(2026, 3, 1), date(2026, 4, 1)
 
 @pytest.fixture
 def world(db: None, time_machine) -> World:
-    time_machine.move_to(midnight(APRIL) + timedelta(hours=9))
+    time_machine.move_to(start_of_day(APRIL) + timedelta(hours=9))
     made = build()
     Street(made).heard()
     return made
@@ -53,11 +53,11 @@ def world(db: None, time_machine) -> World:
 def settle(path: str, many: int) -> None:
     place = Place.objects.get(path=path)
     rows = [Person(name="邻", name_key="邻", place=place, place_path=path, added_at=NOON) for _ in range(many)]
-    search.name_all(Person.objects.bulk_create(rows))
+    search.index_people(Person.objects.bulk_create(rows))
 
 
 def keep(month: date = MARCH, days: int = 0) -> None:
-    measuring.keep(now=midnight(shifted(month, 1)) + timedelta(days=days, hours=2))
+    measuring.store_monthly_indicators(now=start_of_day(shift_month(month, 1)) + timedelta(days=days, hours=2))
 
 
 def page(key: str = "", place: str = "") -> str:
@@ -80,9 +80,11 @@ def probe(world: World):
         }
 
         def count(_span):
-            return [Case(path, int(at < good), weight=1) for path, (good, n) in sums.items() for at in range(n)]
+            return [Observation(path, int(at < good), weight=1) for path, (good, n) in sums.items() for at in range(n)]
 
-        definitions.register(definitions.Definition(key="probe", heading="voice", count=count, **words, **more))
+        definitions.register(
+            definitions.IndicatorDefinition(key="probe", heading="voice", count=count, **words, **more)
+        )
 
     with definitions._versions.override(clear=True):
         yield define
@@ -150,7 +152,7 @@ def begin(world: World, total: int = 300):
     survey = yearly.begin(by=world.clerk, now=NOON)
     number = survey.thread.number
     sampling.announce(number=number, seed="一", total=total, fixed=False, by=world.clerk, now=NOON)
-    seal_day(local_day(NOON), now=later(days=1))
+    record_daily_checksum(to_local_date(NOON), now=later(days=1))
     sampling.draw(number=number, by=world.clerk, now=later(days=1))
     return running.open_survey(number=number, by=world.clerk, now=later(days=1))
 
@@ -162,7 +164,7 @@ def ask(world: World) -> None:
     for turn, code in enumerate(codes(survey)[:80]):
         said = {f"q{n}": [1 if turn % 8 < 5 else 2] for n in range(1, 5)} | {"q5": [1 + turn % 3 // 2]}
         how = {"door": "phone", "by": world.clerk, "proxy": True, "now": later(days=2, minutes=turn)}
-        how = how if turn < 40 else {"door": "web", "by": PASSER_BY, "now": later(days=3, hours=turn)}
+        how = how if turn < 40 else {"door": "web", "by": ANONYMOUS, "now": later(days=3, hours=turn)}
         answers.answer(number=survey.thread.number, code=code, filled=Filled("60-74", said), **how)
 
 
@@ -181,7 +183,7 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     keep()
     again = recount.Recount(MARCH).sums
     assert recount.of(Measured.objects.all()) == again
-    every = definitions.holding(MARCH)
+    every = definitions.list_indicators_in_force(MARCH)
     assert [one.key for one in every if not 0 < again[one.key, "BG/"][0] < again[one.key, "BG/"][1]] == []
 
     good, n = again["answered", "BG/"]
@@ -194,7 +196,7 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     assert Client().get("/distances/helped/rows/").status_code == 404
     wall = "".join(text_of(Client().get("/distances.pdf").content).split())
     assert all(words in wall for words in (f"{n}件里有{good}件", "有6条当场答复", "有6条过了一天", "共1页"))
-    assert figures.named("distance-answered").ask("BG/", MARCH, APRIL) == round(100 * good / n)
+    assert figures.find_quotable_figure("distance-answered").ask("BG/", MARCH, APRIL) == round(100 * good / n)
 
     shown = page("respect")
     assert "80 位答了，50 位说“是”。另有 32 户抽到了，没有问到或者没有答。" in shown
@@ -212,18 +214,22 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
 def test_the_rows_tell_the_rounds_of_one_case_apart(probe) -> None:
     probe({})
     number = Thread.objects.earliest("pk").number
-    cases = [Case("BG/GH/", 1, number=number)] * 10 + [Case("BG/GH/", 0, number=number, again=True)]
-    definitions.register(replace(definitions.named("probe", 1), rows="threads", count=lambda _span: cases))
+    cases = [Observation("BG/GH/", 1, number=number)] * 10 + [Observation("BG/GH/", 0, number=number, again=True)]
+    definitions.register(
+        replace(definitions.find_indicator_definition("probe", 1), rows="threads", count=lambda _span: cases)
+    )
     keep()
     assert (page("probe/rows").count("：是<"), page("probe/rows").count("：不是（重新来过")) == (10, 1)
 
 
 def test_a_year_without_a_survey_is_a_gap(probe, time_machine) -> None:
     probe(
-        {"BG/GH/": (20, 40)}, shape=Shape.ASKED, about=lambda span: ("", MARCH, MARCH) if span.first == MARCH else None
+        {"BG/GH/": (20, 40)},
+        shape=Aggregation.ASKED,
+        about=lambda span: ("", MARCH, MARCH) if span.first == MARCH else None,
     )
     keep()
-    time_machine.move_to(midnight(date(2028, 2, 2)))
+    time_machine.move_to(start_of_day(date(2028, 2, 2)))
     keep(date(2028, 1, 1))
     shown = page("probe")
     assert "最近一年没有问" in shown
@@ -253,7 +259,7 @@ def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World)
     refused("至少要抽 22 户", sampling.announce, seed="一", total=5, fixed=False, now=NOON, **how)
     sampling.announce(seed="一", total=22, fixed=False, now=NOON, **how)
     refused("只能公布一次", sampling.announce, seed="二", total=22, fixed=False, now=NOON, **how)
-    seal_day(local_day(NOON), now=later(days=1))
+    record_daily_checksum(to_local_date(NOON), now=later(days=1))
     sampling.draw(now=later(days=1), **how)
     running.open_survey(now=later(days=1), **how)
     texts = ["您觉得自己是这儿的人吗？", "是", "不是", "说不好"]
@@ -266,10 +272,10 @@ def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World)
 def test_nothing_is_said_before_the_first_month_and_silence_is_no_share(world: World) -> None:
     assert "还没有数过" in page()
     settle("BG/GH/", 20)
-    nightly.ask_due(midnight(APRIL) + timedelta(hours=3))
-    asked = jobs.ask(measuring.JOB, by=SYSTEM, now=NOON, key=f"{measuring.JOB}:2026-04-01")
+    nightly.ask_due(start_of_day(APRIL) + timedelta(hours=3))
+    asked = jobs.enqueue_job(measuring.JOB, by=SYSTEM, now=NOON, key=f"{measuring.JOB}:2026-04-01")
     type(asked).objects.exclude(pk=asked.pk).delete()
-    assert run_one(lambda: midnight(APRIL) + timedelta(hours=3)).state == "done"
+    assert run_next_job(lambda: start_of_day(APRIL) + timedelta(hours=3)).state == "done"
     assert "按时有了答复的事：没有人反映过要答复的事。" in page()
 
 
@@ -312,8 +318,10 @@ def test_what_was_kept_stays_and_a_correction_stands_beside_it(world: World, pro
     keep()
     keep(days=1)
     assert set(Measured.objects.values_list("turn", flat=True)) == {0}
-    request = people.ask(person=world.li, kind="erasure", proof="identity", by=world.clerk, now=later(days=31))
-    people.erase(request=request, by=SYSTEM, now=later(days=31))
+    request = people.create_data_request(
+        person=world.li, kind="erasure", proof="identity", by=world.clerk, now=later(days=31)
+    )
+    people.grant_erasure_request(request=request, by=SYSTEM, now=later(days=31))
     probe({"BG/GH/": (10, 19)})
     assert verifying.verify() == 0
     assert "2026-03 BG/GH/:试：记下的是 10/20，重数是 10/19；那以后有人依法删除" in capsys.readouterr().out
@@ -323,9 +331,9 @@ def test_what_was_kept_stays_and_a_correction_stands_beside_it(world: World, pro
     assert all(words in page() for words in ("每百有 50。", "4月4日重数是 53%", "依法删除"))
     with pytest.raises(DatabaseError), transaction.atomic():
         Measured.objects.update(good=20)
-    appendonly.remove()
+    appendonly.remove_append_only_triggers()
     Measured.objects.filter(key="probe", turn=0).update(good=20)
-    assert "2026-03 记下的四个距离和台账对不上" in [one.what for one in checks.findings()]
+    assert "2026-03 记下的四个距离和台账对不上" in [one.what for one in checks.run_integrity_checks()]
 
 
 def test_borrowers_who_were_forgotten_are_no_correction(world: World) -> None:
@@ -336,17 +344,17 @@ def test_borrowers_who_were_forgotten_are_no_correction(world: World) -> None:
         borrowers.clear()
         keep(days=1)
         assert not Measured.objects.exclude(turn=0).exists()
-        assert not list(measuring.changes(midnight(APRIL) + timedelta(days=2)))
+        assert not list(measuring.list_recount_differences(start_of_day(APRIL) + timedelta(days=2)))
 
 
 def test_a_changed_definition_holds_from_the_next_month_and_is_never_joined(world: World, probe, time_machine) -> None:
-    probe({"BG/GH/": (10, 20)}, shape=Shape.SUMMED)
-    probe({"BG/GH/": (30, 30)}, shape=Shape.SUMMED, version=2, starts_on=date(2026, 4, 15))
+    probe({"BG/GH/": (10, 20)}, shape=Aggregation.SUMMED)
+    probe({"BG/GH/": (30, 30)}, shape=Aggregation.SUMMED, version=2, starts_on=date(2026, 4, 15))
     keep()
-    time_machine.move_to(midnight(date(2026, 5, 2)))
+    time_machine.move_to(start_of_day(date(2026, 5, 2)))
     keep(APRIL)
     assert "20/40。" in page()
-    time_machine.move_to(midnight(date(2026, 6, 2)))
+    time_machine.move_to(start_of_day(date(2026, 6, 2)))
     keep(date(2026, 5, 1))
     assert "30/30。" in page()
     assert "以下是另一种数法（第 1 版）" in page("probe")
@@ -361,10 +369,13 @@ def test_last_year_is_compared_unless_the_place_was_split_and_the_paper_tells_it
     moved = list(Person.objects.filter(place=world.yx).values_list("pk", flat=True))[:10]
     Person.objects.filter(pk__in=moved).update(place=new, place_path=new.path)
     probe({"BG/GH/": (80, 100), "BG/YX/": (45, 50), "BG/XQ/": (5, 50)}, chance=True)
-    time_machine.move_to(midnight(date(2027, 4, 2)))
+    time_machine.move_to(start_of_day(date(2027, 4, 2)))
     keep(date(2027, 3, 1))
     assert "2026年3月是 20%。现在高了，不是碰巧。" in page(place="BG/GH/")
     assert "两个数不能比" in page(place="BG/YX/")
     assert "去年没有可以比的数" in page(place="BG/XQ/")
-    spans = [news.Span("BG/", midnight(date(2027, month, 1)), midnight(date(2027, month + 1, 1))) for month in (4, 5)]
-    assert [sum(one.key == "distances:2026" for one in news.gather(span)) for span in spans] == [1, 0]
+    spans = [
+        news.NewsPeriod("BG/", start_of_day(date(2027, month, 1)), start_of_day(date(2027, month + 1, 1)))
+        for month in (4, 5)
+    ]
+    assert [sum(one.key == "distances:2026" for one in news.collect_stories(span)) for span in spans] == [1, 0]

@@ -20,10 +20,10 @@ SECRET = "secret-843921"
 @pytest.mark.parametrize(
     ("code", "view"),
     [
-        (400, errors.bad_request),
-        (403, errors.forbidden),
-        (404, errors.not_found),
-        (500, errors.server_error),
+        (400, errors.handle_bad_request),
+        (403, errors.handle_forbidden),
+        (404, errors.handle_not_found),
+        (500, errors.handle_server_error),
     ],
 )
 def test_the_url_map_names_these_pages(code: int, view: object) -> None:
@@ -37,20 +37,20 @@ def test_missing_page(client: Client) -> None:
 
 
 def test_too_much_is_413_and_nonsense_400(rf: RequestFactory) -> None:
-    large = errors.bad_request(rf.get("/"), RequestDataTooBig())
+    large = errors.handle_bad_request(rf.get("/"), RequestDataTooBig())
     assert (large.status_code, "太大" in large.content.decode()) == (413, True)
-    assert errors.bad_request(rf.get("/"), SuspiciousOperation()).status_code == 400
+    assert errors.handle_bad_request(rf.get("/"), SuspiciousOperation()).status_code == 400
 
 
 def test_refusal_is_403(rf: RequestFactory) -> None:
-    assert errors.forbidden(rf.get("/"), PermissionError()).status_code == 403
+    assert errors.handle_forbidden(rf.get("/"), PermissionError()).status_code == 403
 
 
 def test_our_own_fault_asks_nothing_of_the_database(rf: RequestFactory, django_assert_num_queries: object) -> None:
     request = rf.get("/")
     request.COOKIES["size"] = "xl"
     with django_assert_num_queries(0):
-        answer = errors.server_error(request)
+        answer = errors.handle_server_error(request)
     page = answer.content.decode()
     assert answer.status_code == 500
     assert "不是您的错" in page
@@ -88,5 +88,5 @@ def test_a_session_the_database_could_not_keep_is_not_her_fault(cause: Exception
     try:
         raise SessionInterrupted("gone") from missing  # noqa: TRY301 - as Django does
     except SessionInterrupted as gone:
-        answer = errors.bad_request(RequestFactory().get("/"), gone)
+        answer = errors.handle_bad_request(RequestFactory().get("/"), gone)
     assert answer.status_code == status

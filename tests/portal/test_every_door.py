@@ -8,12 +8,12 @@ import pytest
 from django.test import Client
 from django.urls import URLPattern, URLResolver, get_resolver
 
-from mulin.core.pages import Admission
-from mulin.portal.doors import DOORS, ONESELF, PROGRAMS
+from mulin.core.pages import PageAccess
+from mulin.portal.doors import EXEMPT_PAGES, MACHINE_ENDPOINTS, OFFLINE_EQUIVALENTS
 from mulin.portal.paper import FORMS
 
 
-def named(resolver: URLResolver, space: str = "") -> Iterator[tuple[str, Admission]]:
+def named(resolver: URLResolver, space: str = "") -> Iterator[tuple[str, PageAccess]]:
     for one in resolver.url_patterns:
         if isinstance(one, URLResolver):
             yield from named(one, f"{space}{one.namespace}:" if one.namespace else space)
@@ -25,22 +25,22 @@ PAGES = dict(named(get_resolver()))
 SENT = {
     name
     for name, rule in PAGES.items()
-    if "POST" in rule.methods and (rule.everybody or rule.signed_in) and not name.startswith(PROGRAMS)
+    if "POST" in rule.methods and (rule.everybody or rule.signed_in) and not name.startswith(MACHINE_ENDPOINTS)
 }
 
 
 def test_every_way_of_sending_something_has_a_counter_and_a_paper_or_is_done_by_oneself() -> None:
     assert len(SENT) > 20
-    assert not SENT - set(DOORS) - set(ONESELF), "a resident can do this on a phone only"
-    assert not (set(DOORS) | set(ONESELF)) - set(PAGES), "an address that is not there"
-    assert not set(DOORS) & set(ONESELF)
+    assert not SENT - set(OFFLINE_EQUIVALENTS) - set(EXEMPT_PAGES), "a resident can do this on a phone only"
+    assert not (set(OFFLINE_EQUIVALENTS) | set(EXEMPT_PAGES)) - set(PAGES), "an address that is not there"
+    assert not set(OFFLINE_EQUIVALENTS) & set(EXEMPT_PAGES)
 
 
-@pytest.mark.parametrize("name", sorted(DOORS))
+@pytest.mark.parametrize("name", sorted(OFFLINE_EQUIVALENTS))
 def test_a_worker_can_do_it_and_it_can_be_printed(name: str, db: None) -> None:
-    door = DOORS[name]
+    door = OFFLINE_EQUIVALENTS[name]
     counter = PAGES[door.counter]
-    is_shared = door.counter in DOORS and DOORS[door.counter].counter == door.counter
+    is_shared = door.counter in OFFLINE_EQUIVALENTS and OFFLINE_EQUIVALENTS[door.counter].counter == door.counter
     assert counter.verb or is_shared, "a counter is for whoever holds a verb, or serves residents and workers alike"
     assert "POST" in counter.methods
     if door.printed:

@@ -38,7 +38,7 @@ def arrive(role: str) -> Client:
         group = Group.objects.create(kind="property", name="物业", place=community, place_path="BG/GH/", answers=True)
         sign_in(client, actions.create_unit_login(username="wuye", display_name="物业", group=group, **system))
     elif role == "resident":
-        issued = actions.issue_card(add_person(name="王桂芳", place=community, **system), **system)
+        issued = actions.issue_neighbour_card(add_person(name="王桂芳", place=community, **system), **system)
         client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
     return client
 

@@ -17,14 +17,14 @@ from mulin.apps.voice.actions import intake, matters
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
 from mulin.core.access.models import Login, RoleGrant
-from mulin.core.access.viewers import viewer_of
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.models import Person
-from mulin.core.places.grids import GridMap, describe_places
-from mulin.core.places.mistaken import remove_places
+from mulin.core.places.grids import GridMap, describe_grid_area
+from mulin.core.places.mistaken import delete_unused_places
 from mulin.core.places.models import Grid, Place
-from mulin.core.records.days import local_day
-from mulin.portal.todo.rows import list_items
+from mulin.core.records.days import to_local_date
+from mulin.portal.todo.rows import list_task_items
 from tests.core.nouns import client
 from tests.grids import build_grids
 from tests.queries import no_query_per_row
@@ -47,7 +47,7 @@ class Town:
 
 
 def get_viewer(username: str) -> Viewer:
-    return viewer_of(Login.objects.get(username=username), today=local_day(timezone.now()))
+    return build_login_viewer(Login.objects.get(username=username), today=to_local_date(timezone.now()))
 
 
 @pytest.fixture
@@ -160,7 +160,7 @@ def test_a_matter_is_counted_in_the_grid_of_its_building(town: Town) -> None:
 
 
 def list_hands(username: str = "worker-gh") -> list[tuple[str, str, bool]]:
-    items = list_items(get_viewer(username), timezone.now())
+    items = list_task_items(get_viewer(username), timezone.now())
     return sorted((item.task.text, item.hand.name, item.is_mine) for item in items if item.task.kind.name in KINDS)
 
 
@@ -181,7 +181,7 @@ def test_when_she_has_left_nothing_waits_for_her_and_the_secretary_is_asked(town
     if how == "closed":
         Login.objects.filter(username="worker-gh").update(is_active=False)
     else:
-        yesterday = local_day(timezone.now()) - timedelta(days=1)
+        yesterday = to_local_date(timezone.now()) - timedelta(days=1)
         hers.update(**{"place": town.world.yx} if how == "moved" else {"ends_on": yesterday})
     assert [line[:2] for line in list_hands("secretary-gh")] == [("灯不亮", "secretary"), ("第2网格", "secretary")]
     assert "白小雨" not in Client().get("/near-you/?community=GH").text
@@ -191,7 +191,7 @@ def test_when_she_has_left_nothing_waits_for_her_and_the_secretary_is_asked(town
 def test_her_stand_in_gets_the_grids_tasks(town: Town) -> None:
     report(town, "jiang", "灯不亮")
     client("worker", town.world.yx)
-    today, hers = local_day(timezone.now()), RoleGrant.objects.get(login__username="worker-gh")
+    today, hers = to_local_date(timezone.now()), RoleGrant.objects.get(login__username="worker-gh")
     other = Login.objects.get(username="worker-yx")
     RoleGrant.objects.create(login=other, role="worker", place=town.world.gh, starts_on=today, stands_for=hers)
     assert list_hands("worker-yx") == [("灯不亮", "worker", True)]
@@ -219,11 +219,12 @@ def test_a_grids_places_are_worded_without_doors(town: Town) -> None:
         for n in (8, 9, 10, 12, 13)
     ]
     assert (
-        describe_places([town.roll["wu"].place, *buildings]) == "桂花新村 8幢至10幢、12幢、13幢；桂花北院 2幢的一部分"
+        describe_grid_area([town.roll["wu"].place, *buildings])
+        == "桂花新村 8幢至10幢、12幢、13幢；桂花北院 2幢的一部分"
     )
 
 
 def test_a_building_entered_by_mistake_leaves_its_grid(town: Town) -> None:
     building = Place.objects.create(kind="building", code="9", path="BG/GH/9/", parent=town.world.gh)
     town.first.links.create(place=building)
-    assert remove_places(places=[building], by=SYSTEM, now=timezone.now()) == {}
+    assert delete_unused_places(places=[building], by=SYSTEM, now=timezone.now()) == {}

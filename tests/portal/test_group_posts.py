@@ -20,9 +20,9 @@ from mulin.apps.voice.actions import answering, intake, judging, matters
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.group_posts import shorten_text
-from mulin.core.practices.actions import switch_practice
-from mulin.core.records.days import local_day
-from mulin.core.records.qr_reading import codes
+from mulin.core.practices.actions import switch_feature
+from mulin.core.records.days import to_local_date
+from mulin.core.records.qr_reading import read_qr_codes
 from tests.apps.culture.classes import Class, neighbours
 from tests.apps.deliberation import story as parking
 from tests.apps.press.test_writing import NOON, begun, out
@@ -77,7 +77,7 @@ def test_a_matter_is_called_solved_only_when_its_reporter_has_said_so(world: Wor
     )  # fmt: skip
     how = {"number": number, "by": world.unit, "now": now}
     answering.accept(**how)
-    matter = answering.promise(what="换灯", due=local_day(now) + timedelta(days=2), **how)
+    matter = answering.promise(what="换灯", due=to_local_date(now) + timedelta(days=2), **how)
     answering.deliver(commitment=matter.commitments.get().uuid, text="换好了", photos=[answering.Photo(photo())], **how)
     (text,) = read_posts(number)
     assert text.splitlines()[:4] == ["【桂花新村社区 · 办理进展】", "楼道灯", "三幢的灯不亮", "到哪一步了：请反映人评"]
@@ -147,7 +147,7 @@ def test_the_picture_is_as_wide_as_a_phone_and_its_code_leads_to_the_page(world:
     number = Class(world.gh, seats=2, words=Words('#panic() "手机课"', "长" * 2000)).number
     answer = Client().get(f"/post/{number}/notice.png")
     assert Image.open(io.BytesIO(answer.content)).width == 1080
-    assert codes(answer.content) == [f"http://testserver/activities/{number}/"]
+    assert read_qr_codes(answer.content) == [f"http://testserver/activities/{number}/"]
     assert Client().get(f"/post/{number}/draw.png").status_code == 404
 
 
@@ -168,5 +168,5 @@ def test_public_pages_have_open_graph_tags_once(world: World) -> None:
 
 def test_a_post_keeps_its_address_while_its_practice_is_off(world: World) -> None:
     number = out(world).thread.number
-    switch_practice(code="notices", place=world.street, on=False, by=SYSTEM, now=timezone.now())
+    switch_feature(code="notices", place=world.street, on=False, by=SYSTEM, now=timezone.now())
     assert read_posts(number)

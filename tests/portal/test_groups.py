@@ -10,7 +10,7 @@ from django.core.cache import cache
 from django.test import Client
 
 from mulin.core.gate import SYSTEM
-from mulin.core.groups.actions import edit_group, found_group
+from mulin.core.groups.actions import create_group, update_group
 from mulin.core.groups.models import Group
 from tests import world
 from tests.browsers import signed_in
@@ -52,7 +52,7 @@ def test_a_worker_finds_her_own_units_and_those_of_the_street(worker: Client) ->
 
 def test_the_list_asks_the_database_no_more_for_fifty(town: world.World, clerk: Client) -> None:
     for number in range(50):
-        found_group(
+        create_group(
             key=f"street:{number}", kind="unit", name=f"单位{number}", place=town.street, by=SYSTEM, now=world.NOON
         )
     clerk.get(LIST)
@@ -92,7 +92,7 @@ def test_two_editors(town: world.World, clerk: Client) -> None:
     address = f"{LIST}{town.water.uuid}/"
     found = re.search(r'name="based_on" value="(\w+)"', body(clerk.get(f"{address}?do=edit")))
     assert found
-    edit_group(group=town.water, name="自来水站", by=SYSTEM, now=world.NOON)
+    update_group(group=town.water, name="自来水站", by=SYSTEM, now=world.NOON)
     page = clerk.post(address, {"name": "水厂", "based_on": found[1]})
     assert page.status_code == 422
     assert "自来水站" in body(page).partition("登记信息")[2]

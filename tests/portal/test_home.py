@@ -157,7 +157,7 @@ def test_staff_replace_the_drawing_by_a_photo_and_take_it_away(world: World) -> 
         assert secretary.post("/desk/face/GH/photo/", {"do": "remove"}).status_code == 302
     assert hero("/community/GH/").startswith("插画")
     assert Client().get(f"/photo/{kept.uuid}/").status_code == 404
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_only_the_office_sets_the_photo_of_the_sub_district(world: World) -> None:

@@ -11,7 +11,7 @@ from django.test import Client
 from mulin.core import menu
 from mulin.core.gate import Grant, Viewer
 from mulin.core.records import owed
-from mulin.portal.navigation import build_menu, count_tasks, find_address
+from mulin.portal.navigation import build_staff_menu, count_tasks_by_menu_entry, reverse_or_empty
 from tests import world
 from tests.browsers import signed_in
 
@@ -21,13 +21,15 @@ def holder(*verbs: str) -> Viewer:
 
 
 def titles(viewer: Viewer) -> dict[str, list[str]]:
-    return {str(one.title): [str(item.entry.title) for item in one.items] for one in build_menu(viewer, "").sections}
+    return {
+        str(one.title): [str(item.entry.title) for item in one.items] for one in build_staff_menu(viewer, "").sections
+    }
 
 
 def test_every_entry_has_its_page_and_counts_kinds_that_exist() -> None:
-    kinds = [kind.name for kind in owed.kinds()]
-    assert [entry.url_name for entry in menu.entries() if not find_address(entry.url_name)] == []
-    starts = [start for entry in menu.entries() for start in entry.tasks]
+    kinds = [kind.name for kind in owed.list_task_types()]
+    assert [entry.url_name for entry in menu.list_menu_entries() if not reverse_or_empty(entry.url_name)] == []
+    starts = [start for entry in menu.list_menu_entries() for start in entry.tasks]
     assert [start for start in starts if not any(kind.startswith(start) for kind in kinds)] == []
 
 
@@ -53,15 +55,15 @@ def test_only_what_the_viewer_may_open_and_no_empty_group() -> None:
 )
 def test_a_page_belongs_to_one_entry_whose_group_is_open(path: str, current: list[str], opened: list[str]) -> None:
     viewer = holder("voice.read", "voice.record", "people.read", "care.work", "care.confirm")
-    sections = build_menu(viewer, path).sections
+    sections = build_staff_menu(viewer, path).sections
     assert [str(item.entry.title) for one in sections for item in one.items if item.here] == current
     assert [str(one.title) for one in sections if one.open] == opened
 
 
 def test_a_task_counts_for_the_entry_that_names_it_best_and_once_in_its_group() -> None:
-    sections = build_menu(holder("voice.read", "people.edit", "care.work", "care.confirm"), "").sections
+    sections = build_staff_menu(holder("voice.read", "people.edit", "care.work", "care.confirm"), "").sections
     kinds = ["care.visit", "care.visit", "care.confirm", "notifications.tell", "election.next"]
-    assert count_tasks(sections, kinds) == {
+    assert count_tasks_by_menu_entry(sections, kinds) == {
         "desk": 5,
         "notifications:waiting": 1,
         "group:workbench": 5,
@@ -87,13 +89,13 @@ def test_every_entry_opens_and_a_phone_reaches_it_without_a_script(role: str) ->
 @pytest.mark.django_db
 def test_no_page_waits_for_the_numbers(monkeypatch: pytest.MonkeyPatch) -> None:
     asked: list[str] = []
-    kind = next(kind for kind in owed.kinds() if kind.name == "care.visit")
+    kind = next(kind for kind in owed.list_task_types() if kind.name == "care.visit")
 
     def waiting(viewer: Viewer, **how: Any) -> list[owed.Task]:
         asked.append(viewer.ref)
         return [owed.Task(kind, "", "1", how["now"].date())]
 
-    monkeypatch.setattr(owed, "waiting", waiting)
+    monkeypatch.setattr(owed, "list_open_tasks", waiting)
     client = signed_in("gh-worker", "worker", world.build().gh)
     assert 'data-counts="/desk/menu/counts/"' in client.get("/desk/menu/").text
     assert asked == []

@@ -12,7 +12,7 @@ from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Group, Office
 from mulin.core.people.actions import add_person
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests import world
 from tests.browsers import signed_in
 
@@ -49,7 +49,7 @@ def test_an_office_is_given_once_ended_and_given_again(town: world.World, secret
 
 
 def test_an_unknown_name_needs_a_tick_and_a_mistake_can_be_removed(secretary: Client) -> None:
-    term = {**TERM, "starts_on": local_day(timezone.now())}
+    term = {**TERM, "starts_on": to_local_date(timezone.now())}
     assert secretary.post(address(), term).status_code == 422
     secretary.post(address(), {**term, "outsider": "on"})
     office = Office.objects.get(holder_name="钱月琴", person=None)

@@ -10,7 +10,7 @@ import pytest
 from django.test import Client
 
 import mulin
-from mulin.portal.styles.lowering import lower
+from mulin.portal.styles.lowering import transpile_css
 
 PACKAGE = Path(mulin.__file__).parent
 CSS = {
@@ -63,7 +63,7 @@ def test_htmx_is_the_published_file_of_2_0_4() -> None:
 
 def test_tables_find_what_is_too_new() -> None:
     assert len(too_new("a?.b; c ||= 1_000; d.at(-1); e ? .5 : 1", JS)) == 4
-    assert len(too_new(lower("p:not(.a, .b) { height: 100dvh }"), CSS)) == 2
+    assert len(too_new(transpile_css("p:not(.a, .b) { height: 100dvh }"), CSS)) == 2
 
 
 @pytest.mark.parametrize(
@@ -85,9 +85,9 @@ def test_tables_find_what_is_too_new() -> None:
     ],
 )
 def test_lowering(source: str, built: str) -> None:
-    assert lower(source).replace("\n", "") == built
+    assert transpile_css(source).replace("\n", "") == built
 
 
 def test_unclosed_block_is_refused() -> None:
     with pytest.raises(ValueError, match="unbalanced"):
-        lower("a { top: 0")
+        transpile_css("a { top: 0")

@@ -8,7 +8,7 @@ from django.test import Client
 from mulin.apps.voice.actions import intake, slips
 from mulin.apps.voice.actions.slips import Slip
 from mulin.apps.voice.views.slip import TRIES, TRIES_OF_A_HALL
-from mulin.core.access.actions import issue_card
+from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.access.views import papers
 from mulin.core.gate import SYSTEM
 from tests.world import NOON, World, build
@@ -45,7 +45,7 @@ def test_wrong_tries_at_many_slips_end_too(world: World) -> None:
 
 def test_a_card_opens_as_often_as_one_likes(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(papers, "TRIES", 3)
-    issued = issue_card(world.wang, by=SYSTEM, now=NOON, pin="", key="k")
+    issued = issue_neighbour_card(world.wang, by=SYSTEM, now=NOON, pin="", key="k")
     sent = {"number": issued.card.number, "pin": issued.pin}
     assert {Client().post("/card/", sent).status_code for _time in range(9)} == {302}
     wrong = {**sent, "pin": "000001"}

@@ -13,9 +13,9 @@ from mulin.apps.surveys.actions.answers import Filled
 from mulin.apps.timebank.actions import claims
 from mulin.apps.voice.actions import judging
 from mulin.apps.voice.models import Matter
-from mulin.core.gate import PASSER_BY
+from mulin.core.gate import ANONYMOUS
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import by_card
 from tests.apps.culture.classes import Class, card, neighbours
@@ -36,7 +36,7 @@ def test_questionnaires_are_typed_in_until_somebody_closes_the_survey(world: Wor
     survey = surveys.drawn(world, 6)
     first, second = surveys.codes(survey)[:2]
     how = {"number": survey.thread.number, "filled": Filled("60-74", {"q1": [1]}), "now": later(days=15)}
-    for door, by, words in (("web", PASSER_BY, "已经收齐了"), ("phone", world.clerk, "纸质表")):
+    for door, by, words in (("web", ANONYMOUS, "已经收齐了"), ("phone", world.clerk, "纸质表")):
         with pytest.raises(Refusal, match=words):
             answers.answer(code=first, door=door, by=by, **how)
     assert answers.answer(code=first, door="paper", by=world.clerk, **how)
@@ -61,7 +61,7 @@ def test_a_judgement_written_in_time_counts_after_the_window(
     morning = ends + timedelta(hours=9)
     for wrong in (
         {"how": "phone", "now": morning},
-        {"how": "paper", "now": morning, "filled_on": local_day(ends) + timedelta(days=1)},
+        {"how": "paper", "now": morning, "filled_on": to_local_date(ends) + timedelta(days=1)},
         {"how": "paper", "now": morning + timedelta(days=15)},
     ):
         with pytest.raises(Refusal):
@@ -69,7 +69,7 @@ def test_a_judgement_written_in_time_counts_after_the_window(
     matter = judging.judge(how="paper", now=morning, **said)
     first = matter.rounds.get(number=1)
     assert (matter.phase, first.result, first.judged) == (phase, result, 1)
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_sign_ups_from_paper_join_the_draw_until_the_night(world: World) -> None:
@@ -83,7 +83,7 @@ def test_sign_ups_from_paper_join_the_draw_until_the_night(world: World) -> None
     course.draw()
     signing.sign_up(party=[next_day], on_paper=True, **course.how(2, 9, world.worker))
     assert {row.person for row in course.row.sign_ups.exclude(rank=None)} == {*early, on_paper}
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_last_year_stays_on_her_own_page_with_its_certificate(world: World, time_machine) -> None:

@@ -17,9 +17,9 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.models import Meeting
 from mulin.core.people import search
 from mulin.core.people.models import Person
-from mulin.core.places.actions import door
+from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 from mulin.core.records import checks
 from mulin.core.records.days import ZONE
 from mulin.core.records.models import Attachment, Sealed
@@ -43,11 +43,11 @@ def world(db: None) -> World:
         house = {"name": f"{code} 幢", "name_key": f"{code}幢", "path": f"{town.gh.path}{code}/"}
         Place.objects.create(kind="building", code=code, parent=town.gh, **house)
     for name, written, phone in PEOPLE:
-        home = door(community=town.gh, text=written, by=town.worker, now=now)
+        home = get_or_create_door(community=town.gh, text=written, by=town.worker, now=now)
         person = Person.objects.create(
-            name=name, name_key=name_key(name), phone=phone, place=home, place_path=home.path, added_at=now
+            name=name, name_key=build_name_key(name), phone=phone, place=home, place_path=home.path, added_at=now
         )
-        search.name(person)
+        search.index_person(person)
     Person.objects.filter(name="何秀英").update(sex="female")
     return town
 
@@ -148,7 +148,7 @@ def test_a_list_is_taken_in_its_order_and_a_grown_one_adds_only_new_lines(world:
     (tick,) = preview.form.xpath(".//input[starts-with(@name, 'remove')]/@name")
     preview.send(**{tick: "on"})
     assert "何秀英" not in list_names(course)
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_who_left_at_the_counter_is_not_signed_up_again_by_her_old_line(world: World, worker: Client) -> None:
@@ -238,7 +238,7 @@ def test_another_communitys_worker_gets_no_page(world: World) -> None:
 
 def open_meeting(world: World, procedure: str) -> Meeting:
     how = {"place": world.gh, "convenor": world.committee, "by": SYSTEM, "now": timezone.now()}
-    return meetings.open_meeting(procedure=procedure, title="停车", **how)
+    return meetings.create_meeting(procedure=procedure, title="停车", **how)
 
 
 def test_a_talk_takes_a_list_and_an_assembly_without_a_roll_does_not(world: World) -> None:
@@ -254,7 +254,7 @@ def test_a_talk_takes_a_list_and_an_assembly_without_a_roll_does_not(world: Worl
     ]
     answer = worker.get(f"/desk/meetings/{assembly.thread.number}/roll/paste/", follow=True)
     assert "请先登记应到名单" in answer.content.decode()
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_only_ticked_messages_are_stored_with_speaker_time_and_screenshot(world: World, worker: Client) -> None:

@@ -13,18 +13,18 @@ from django.utils import timezone
 from mulin.apps.governance.rules import next_due
 from mulin.core import menu
 from mulin.core.access.actions import create_staff_login, grant_role
-from mulin.core.access.capabilities import VERBS
+from mulin.core.access.capabilities import PERMISSIONS
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.people.actions import add_person
 from mulin.core.places.actions import add_place
 from mulin.core.places.models import Place
 from mulin.core.practices import state
-from mulin.core.practices.actions import start_small, switch_practice
-from mulin.core.practices.registry import find_owner, list_practices
+from mulin.core.practices.actions import disable_optional_features, switch_feature
+from mulin.core.practices.registry import find_owning_feature, list_switchable_features
 from mulin.core.records import checks, owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
-from mulin.portal.navigation import build_menu
+from mulin.portal.navigation import build_staff_menu
 from mulin.portal.search.sources import FOR_ALL, FOR_STAFF
 from mulin.project.steward import let_in
 from tests import world
@@ -32,7 +32,7 @@ from tests.core.access.signing import sign_in
 from tests.queries import statements
 
 pytestmark = pytest.mark.django_db
-READ_VERSION = state._read_version
+READ_VERSION = state._read_switch_version
 
 
 @pytest.fixture
@@ -41,7 +41,7 @@ def town() -> world.World:
 
 
 def switch(code: str, place: Place, *, on: bool) -> None:
-    switch_practice(code=code, place=place, on=on, by=SYSTEM, now=timezone.now())
+    switch_feature(code=code, place=place, on=on, by=SYSTEM, now=timezone.now())
 
 
 def sign_in_as(role: str, place: Place) -> Client:
@@ -52,27 +52,29 @@ def sign_in_as(role: str, place: Place) -> Client:
 
 
 def test_every_menu_entry_task_kind_and_search_section_has_a_practice() -> None:
-    names = [entry.url_name for entry in menu.entries()] + [kind.name for kind in owed.kinds()]
+    names = [entry.url_name for entry in menu.list_menu_entries()] + [kind.name for kind in owed.list_task_types()]
     names += [f"search.{source.code}" for source in (*FOR_ALL, *FOR_STAFF)]
-    assert [name for name in names if find_owner(name) is None] == [], "name it in portal/practices/catalogue.py"
+    assert [name for name in names if find_owning_feature(name) is None] == [], (
+        "name it in portal/practices/catalogue.py"
+    )
 
 
 def test_a_community_overrides_the_street_until_the_street_is_switched(town: world.World) -> None:
-    start_small(street=town.street, now=timezone.now())
+    disable_optional_features(street=town.street, now=timezone.now())
     switch("election", town.gh, on=True)
-    found = state.get_switches()
-    assert [one.code for one in list_practices() if found.is_on(one.code, "BG/NEW/")] == ["basics", "notices"]
-    on = [one.code for one in list_practices() if found.is_on(one.code, "BG/GH/3/")]
+    found = state.get_feature_switches()
+    assert [one.code for one in list_switchable_features() if found.is_on(one.code, "BG/NEW/")] == ["basics", "notices"]
+    on = [one.code for one in list_switchable_features() if found.is_on(one.code, "BG/GH/3/")]
     assert on == ["basics", "notices", "meetings", "election"]
     switch("meetings", town.street, on=False)
-    assert not state.get_switches().is_on_within("election", "")
-    assert list(checks.findings()) == []
+    assert not state.get_feature_switches().is_on_within("election", "")
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_the_menu_shows_what_is_on_in_any_of_her_communities(town: world.World) -> None:
     def list_entries(*paths: str) -> set[str]:
         viewer = Viewer(ref="login:x", grants=tuple(Grant("things.lend", path) for path in paths))
-        return {item.entry.url_name for section in build_menu(viewer, "").sections for item in section.items}
+        return {item.entry.url_name for section in build_staff_menu(viewer, "").sections for item in section.items}
 
     switch("sharing", town.gh, on=False)
     assert "sharing:line" not in list_entries("BG/GH/")
@@ -81,10 +83,10 @@ def test_the_menu_shows_what_is_on_in_any_of_her_communities(town: world.World) 
 
 def test_reminders_go_and_urgent_or_promised_tasks_stay(town: world.World) -> None:
     secretary = Viewer(ref="login:x", grants=(Grant("meeting.call", "BG/GH/"),))
-    assert "governance.delegates" in {task.kind.name for task in owed.waiting(secretary, now=timezone.now())}
+    assert "governance.delegates" in {task.kind.name for task in owed.list_open_tasks(secretary, now=timezone.now())}
     switch("governance", town.gh, on=False)
-    assert owed.waiting(secretary, now=timezone.now()) == []
-    lasting = {kind.name for kind in owed.kinds() if owed.is_lasting(kind)}
+    assert owed.list_open_tasks(secretary, now=timezone.now()) == []
+    lasting = {kind.name for kind in owed.list_task_types() if owed.is_always_listed_task(kind)}
     assert lasting >= {"care.danger", "reporting.report", "people.request", "sharing.late", "governance.demanded"}
 
 
@@ -106,20 +108,20 @@ def test_a_secretary_switches_her_own_community_only(town: world.World) -> None:
 def test_another_process_sees_a_change_at_once_and_asks_only_then(
     town: world.World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(state, "_read_version", READ_VERSION)
-    state.get_switches()
+    monkeypatch.setattr(state, "_read_switch_version", READ_VERSION)
+    state.get_feature_switches()
     with statements() as sent:
-        assert state.get_switches().is_on("care", "BG/GH/")
+        assert state.get_feature_switches().is_on("care", "BG/GH/")
     assert sent == []
     with monkeypatch.context() as elsewhere:
-        elsewhere.setattr(state, "_memory", state._Memory())
+        elsewhere.setattr(state, "_memory", state._SwitchCache())
         switch("care", town.street, on=False)
-    assert not state.get_switches().is_on("care", "BG/GH/")
+    assert not state.get_feature_switches().is_on("care", "BG/GH/")
 
 
 @pytest.mark.parametrize("role", ["", "secretary", "office"])
 def test_with_everything_off_no_page_links_into_a_practice(town: world.World, role: str) -> None:
-    start_small(street=town.street, now=timezone.now())
+    disable_optional_features(street=town.street, now=timezone.now())
     switch("notices", town.street, on=False)
     client = sign_in_as(role, town.gh if role == "secretary" else town.street) if role else Client()
     first = ["/", "/community/GH/", "/sitemap.xml"]
@@ -131,7 +133,7 @@ def test_with_everything_off_no_page_links_into_a_practice(town: world.World, ro
         return {link for link in links if link.endswith("/") and not link.startswith(("/size/", "/language/"))}
 
     pages |= {link for page in pages for link in find_links(page)}
-    offers = state.get_switches().is_url_enabled
+    offers = state.get_feature_switches().is_url_enabled
     assert len(pages) > 10
     astray = [f"{page} {link}" for page in sorted(pages) for link in find_links(page) if not offers(link, SYSTEM)]
     assert not astray, "\n".join(astray)
@@ -142,30 +144,30 @@ def test_nothing_is_overdue_on_the_first_day(day: str) -> None:
     now = datetime.fromisoformat(day).replace(hour=2, tzinfo=UTC)
     let_in(name="周敏", username="steward", street_name="百果街道", code="BG", now=now)
     street = Place.objects.get()
-    assert not state.get_switches().is_on_within("care", "")
+    assert not state.get_feature_switches().is_on_within("care", "")
     for kind, code in (("community", "GH"), ("village", "HT")):
         home = add_place(parent=street, kind=kind, code=code, name=code, by=SYSTEM, now=now)
         add_person(name="王小宝", place=home, birth_year=2020, by=SYSTEM, now=now)
-    for practice in list_practices():
+    for practice in list_switchable_features():
         if not practice.always:
-            switch_practice(code=practice.code, place=street, on=True, by=SYSTEM, now=now)
-    grants = tuple(Grant(verb, path) for verb in VERBS for path in ("BG/", "BG/GH/", "BG/HT/"))
-    tasks = owed.waiting(Viewer(ref="login:x", grants=grants), now=now)
+            switch_feature(code=practice.code, place=street, on=True, by=SYSTEM, now=now)
+    grants = tuple(Grant(verb, path) for verb in PERMISSIONS for path in ("BG/", "BG/GH/", "BG/HT/"))
+    tasks = owed.list_open_tasks(Viewer(ref="login:x", grants=grants), now=now)
     assert "governance.assembly" in {task.kind.name for task in tasks}
-    assert [task.kind.name for task in tasks if task.due < local_day(now)] == []
+    assert [task.kind.name for task in tasks if task.due < to_local_date(now)] == []
 
 
 @owed._KINDS.override(clear=True)
 def test_a_hidden_task_is_not_overdue_on_the_day_it_returns(town: world.World) -> None:
-    def build_kind(name: str) -> owed.Kind:
+    def build_kind(name: str) -> owed.TaskType:
         rows = Place.objects.filter(path__in=["BG/GH/", "BG/YX/"])
-        return owed.Kind(name, "", "", lambda *_: rows, Value(date(2026, 1, 5)), "code", "code", str, place="path")
+        return owed.TaskType(name, "", "", lambda *_: rows, Value(date(2026, 1, 5)), "code", "code", str, place="path")
 
     def switch_on_day(place: Place, month: int, *, on: bool) -> None:
-        switch_practice(code="care", place=place, on=on, by=SYSTEM, now=datetime(2026, month, 1, tzinfo=UTC))
+        switch_feature(code="care", place=place, on=on, by=SYSTEM, now=datetime(2026, month, 1, tzinfo=UTC))
 
     def list_due() -> list[tuple[str, str, str]]:
-        tasks = owed.waiting(SYSTEM, now=datetime(2026, 6, 1, tzinfo=UTC))
+        tasks = owed.list_open_tasks(SYSTEM, now=datetime(2026, 6, 1, tzinfo=UTC))
         return sorted((task.kind.name, task.key, str(task.due)) for task in tasks)
 
     owed.register(build_kind("care.assess"), build_kind("care.ask"))

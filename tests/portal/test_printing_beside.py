@@ -8,7 +8,7 @@ import re
 from django.template.loader import render_to_string
 
 from mulin.core.workbench import Link
-from mulin.core.workbench.record_pages import build_menu
+from mulin.core.workbench.record_pages import build_action_menu
 from tests.test_architecture import ROOT
 
 LINK = re.compile(r"<a\s[^>]*>.*?</a>", re.DOTALL)
@@ -41,6 +41,6 @@ def test_every_link_of_a_staff_menu_that_gives_a_pdf_has_the_printer_icon() -> N
 
 def test_the_printer_icon_gives_a_link_of_a_staff_menu_its_own_tab() -> None:
     links = [Link("打印", "/slip.pdf", "printer"), Link("预览", "/public/", "eye")]
-    menu = build_menu("/", {}, Link("打印通知", "/notice.pdf", "printer"), links)
+    menu = build_action_menu("/", {}, Link("打印通知", "/notice.pdf", "printer"), links)
     shown = LINK.findall(render_to_string("cotton/ui/action_menu.html", {"menu": menu}))
     assert ['target="_blank"' in link for link in shown] == [True, False, True]

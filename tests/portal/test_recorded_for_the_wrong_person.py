@@ -13,9 +13,9 @@ from mulin.apps.timebank.queries.statement import statement_of
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.models import Attendance
-from mulin.core.people.actions import add_person, give_consent
+from mulin.core.people.actions import add_person, record_consent
 from mulin.core.people.models import Consent, Person, Purpose
-from mulin.core.people.queries import allows
+from mulin.core.people.queries import has_consented
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
@@ -41,7 +41,7 @@ def noted() -> list[dict[str, str]]:
 
 
 def clean() -> bool:
-    return not list(checks.findings())
+    return not list(checks.run_integrity_checks())
 
 
 def test_hours_leave_the_wrong_card_and_wait_for_approval_anew(world: World, other: Person) -> None:
@@ -67,11 +67,11 @@ def test_the_page_of_a_help_asks_which_of_two(world: World, other: Person) -> No
 
 def test_a_seat_at_a_meeting(world: World, other: Person) -> None:
     how = {"by": SYSTEM, "now": NOON}
-    row = meetings.open_meeting(kind="talk", title="电梯", place=world.gh, **how)
+    row = meetings.create_meeting(kind="talk", title="电梯", place=world.gh, **how)
     number = row.thread.number
-    meetings.call(number=number, starts_at=later(hours=1), room="二楼", **how)
-    seat = meetings.sign_in(number=number, person=world.wang, by=SYSTEM, now=later(hours=1))
-    there = meetings.sign_in(number=number, person=world.li, by=SYSTEM, now=later(hours=1))
+    meetings.call_meeting(number=number, starts_at=later(hours=1), room="二楼", **how)
+    seat = meetings.sign_in_attendee(number=number, person=world.wang, by=SYSTEM, now=later(hours=1))
+    there = meetings.sign_in_attendee(number=number, person=world.li, by=SYSTEM, now=later(hours=1))
     clerk = signed_in("gh-worker", "secretary", world.gh)
     address = f"/desk/meetings/{number}/seat/{seat.uuid}/who/"
     assert "已经签到" in clerk.post(address, {"who": "李志强"}).content.decode()
@@ -83,13 +83,13 @@ def test_a_seat_at_a_meeting(world: World, other: Person) -> None:
 
 def test_a_consent_that_another_gave(world: World, other: Person) -> None:
     said = {"purpose": Purpose.PHOTO, "wording": "可以用我的照片", "by": SYSTEM, "now": NOON}
-    row = give_consent(person=world.wang, **said)
+    row = record_consent(person=world.wang, **said)
     worker: Client = signed_in("gh-worker", "worker", world.gh)
     address = f"/desk/consents/{row.uuid}/who/"
     assert address in worker.get(f"/desk/people/{world.wang.uuid}/").content.decode()
     assert worker.post(address, {"who": "王桂芳", "who_is": str(other.uuid)}).status_code == 302
     soon = later(hours=24 * 400)
-    assert [allows(one, Purpose.PHOTO, now=soon) for one in (world.wang, other)] == [False, True]
+    assert [has_consented(one, Purpose.PHOTO, now=soon) for one in (world.wang, other)] == [False, True]
     assert Consent.objects.get(person=other).wording == "可以用我的照片"
     assert noted() == [{"what": "consent", "was": str(world.wang.uuid), "now": str(other.uuid)}]
     assert signed_in("yx-worker", "worker", world.yx).get(address).status_code == 404

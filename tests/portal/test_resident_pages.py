@@ -18,7 +18,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.core.nouns import NOW, Street, build, client
 from tests.queries import no_query_per_row
 from tests.staff_pages import read_filled_button, read_rows
@@ -47,9 +47,9 @@ def visit(town: Street, person: Person, days_ago: int, *, outcome: str = "well",
         kind="party",
         capacity=3,
         added_at=NOW,
-        trained_until=local_day(now) + timedelta(days=99),
+        trained_until=to_local_date(now) + timedelta(days=99),
     )
-    yes = {"helper_yes_at": NOW, "home_yes_at": NOW, "began_at": NOW, "next_due": local_day(now)}
+    yes = {"helper_yes_at": NOW, "home_yes_at": NOW, "began_at": NOW, "next_due": to_local_date(now)}
     pair, _made = Pair.objects.get_or_create(person=person, helper=helper, state="active", made_at=NOW, **yes)
     start = now - timedelta(days=days_ago)
     times = {"planned_at": start - timedelta(hours=1), "starts_at": start, "ends_at": start + timedelta(hours=1)}
@@ -117,7 +117,7 @@ def test_a_diary_entry_shows_only_to_its_author(town: Street, worker: Client) ->
 
 
 def test_care_is_only_for_those_who_do_care_work(town: Street, worker: Client) -> None:
-    wang, steward, today = add("王桂芳", town.door), client("steward", town.street), local_day(timezone.now())
+    wang, steward, today = add("王桂芳", town.door), client("steward", town.street), to_local_date(timezone.now())
     visit(town, wang, 6)
     terms = {"assessed_on": today, "expires_on": today + timedelta(days=9)}
     Assessment.objects.create(person=wang, needs="company", tips="ears", risk=1, every=7, **terms)
@@ -131,7 +131,7 @@ def test_care_is_only_for_those_who_do_care_work(town: Street, worker: Client) -
 
 
 def test_who_left_was_merged_or_has_no_door(town: Street, worker: Client) -> None:
-    actions.mark_left(person=add("孟秋月", town.door), by=SYSTEM, now=NOW)
+    actions.record_departure(person=add("孟秋月", town.door), by=SYSTEM, now=NOW)
     add("赵无门", town.three)
     kept = add("钱两处", town.at("4-101"))
     actions.merge_people(keep=kept, other=add("钱两处", town.at("3-101")), two_homes=True, by=SYSTEM, now=NOW)
@@ -190,9 +190,9 @@ def test_the_timeline_has_tabs_and_the_record_no_open_form(town: Street, worker:
 
 def test_every_link_of_the_record_opens(town: Street, worker: Client) -> None:
     wang = add("王桂芳", town.door)
-    actions.give_consent(person=wang, purpose="photo", wording="可以", by=SYSTEM, now=NOW)
+    actions.record_consent(person=wang, purpose="photo", wording="可以", by=SYSTEM, now=NOW)
     terms = {"purposes": ["voice"], "starts_on": NOW.date(), "by": SYSTEM, "now": NOW}
-    actions.delegate(principal=wang, delegate=add("王小明", town.door), **terms)  # type: ignore[arg-type]
+    actions.create_delegation(principal=wang, delegate=add("王小明", town.door), **terms)  # type: ignore[arg-type]
     actions.merge_people(keep=wang, other=add("王桂芳", town.at("4-101")), two_homes=True, by=SYSTEM, now=NOW)
     for browser in (worker, client("steward", town.street), client("secretary", town.gh)):
         for url in (f"people/{wang.uuid}", f"households/{town.door.uuid}", f"buildings/{town.three.uuid}"):
@@ -201,11 +201,11 @@ def test_every_link_of_the_record_opens(town: Street, worker: Client) -> None:
 
 
 def test_the_list_filters_by_building_age_and_state(town: Street, worker: Client) -> None:
-    year = local_day(timezone.now()).year
+    year = to_local_date(timezone.now()).year
     add("八十", town.door, birth_year=year - 80, phone="13800001234")
     add("七九", town.at("4-101"), birth_year=year - 79)
     add("不详", town.gh)
-    actions.mark_left(person=add("迁出", town.door, birth_year=year - 90), by=SYSTEM, now=NOW)
+    actions.record_departure(person=add("迁出", town.door, birth_year=year - 90), by=SYSTEM, now=NOW)
 
     def names(query: str) -> list[str]:
         return sorted(row[0].split()[0] for row in read_rows(worker.get(f"/desk/people/?{query}").text))

@@ -21,7 +21,7 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.notifications import following
 from mulin.core.notifications.models import Follow
 from mulin.core.people import personal_data
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 from tests.apps.care.town import by_card, helps, needs, news, paired, person, visited
 from tests.browsers import signed_in
@@ -54,10 +54,10 @@ def matter(world: World, title: str) -> str:
 
 
 def meeting(world: World, title: str) -> str:
-    row = meetings.open_meeting(
+    row = meetings.create_meeting(
         procedure="talk", title=title, place=world.gh, convenor=world.committee, by=CALLER, now=NOON
     )
-    meetings.call(number=row.thread.number, starts_at=later(days=9), room="二楼", by=CALLER, now=NOON)
+    meetings.call_meeting(number=row.thread.number, starts_at=later(days=9), room="二楼", by=CALLER, now=NOON)
     return row.thread.number
 
 
@@ -78,7 +78,7 @@ def test_the_foot_offers_the_way_in_only_to_who_is_outside(world: World) -> None
 def test_hours_and_papers_stand_on_one_page_hers_first(world: World) -> None:
     facility("canteen", "银杏食堂", 1, place_path="BG/YX/", hours="Mo-Su 10:45-12:30")
     facility("canteen", "桂花食堂", 2)
-    facility("canteen", "关了的食堂", 3, ends_on=local_day(NOON) - timedelta(days=1))
+    facility("canteen", "关了的食堂", 3, ends_on=to_local_date(NOON) - timedelta(days=1))
     for path, papers in (("BG/GH/", "身份证"), ("BG/GH/", "身份证"), ("BG/YX/", "户口簿")):
         Errand.objects.create(facility=facility("service", "窗口", 4, place_path=path), name="办居住证", papers=papers)
     hours = read(Client(), "nearby:everyday", need="canteen", community="YX")
@@ -109,7 +109,7 @@ def test_a_follower_is_told_through_a_merge_until_she_stops(world: World) -> Non
     assert Client().post(address, {"do": "follow"}).status_code == 404
     assert [her.post(address, {"do": "follow"}).status_code for _press in range(2)] == [302, 302]
     joining.merge(number=second, into=first, reason="同一盏", by=world.worker, now=NOON)
-    answering.promise(number=first, what="换灯泡", due=local_day(later(days=2)), by=world.unit, now=NOON)
+    answering.promise(number=first, what="换灯泡", due=to_local_date(later(days=2)), by=world.unit, now=NOON)
     assert news(world.wang).count("换灯泡") == 1
     assert "三楼的灯" in read(her, "notifications:mine").partition("告诉过您的")[0]
     assert "桂花新村社区</span>" in read(Client(), "voice:matters")
@@ -124,8 +124,8 @@ def test_a_worker_follows_for_her_and_erasure_ends_it(world: World) -> None:
     assert desk.post(address, {"do": "follow", "who": "王桂芳 3-201"}).status_code == 302
     assert Follow.objects.get().person == world.wang
     with pytest.raises(Http404):
-        following.follow(thread=Thread.objects.get(number=number), person=world.li, by=world.stranger, now=NOON)
-    held = personal_data.find("notifications")
+        following.follow_thread(thread=Thread.objects.get(number=number), person=world.li, by=world.stranger, now=NOON)
+    held = personal_data.find_personal_data_store("notifications")
     assert held is not None
     assert number in repr(list(held.lines(world.wang)))
     held.erase(world.wang, SYSTEM, NOON)
@@ -144,10 +144,10 @@ def test_the_desk_sees_who_comes_and_what_was_sent_and_a_new_day_asks_again(worl
     assert kept.index("建议新增的议题") < kept.index("先说电动车") < kept.index("王桂芳")
     assert "先说电动车" in read(desk, "deliberation:room", number)
     assert "先说电动车" not in read(Client(), "deliberation:meeting", number)
-    meetings.call(number=number, starts_at=later(days=12), room="二楼", by=CALLER, now=NOON)
+    meetings.call_meeting(number=number, starts_at=later(days=12), room="二楼", by=CALLER, now=NOON)
     assert "再回个话" in news(world.wang)
     assert "王桂芳" not in read(desk, "meetings:keep", number)
-    meetings.cancel(number=number, reason="下雪", by=CALLER, now=NOON)
+    meetings.cancel_meeting(number=number, reason="下雪", by=CALLER, now=NOON)
     assert "下雪" in news(world.wang)
     assert her.post(address, {"do": "follow"}).status_code == 422
 

@@ -19,7 +19,7 @@ from mulin.core.people import actions as people
 from mulin.core.people import queries
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
-from mulin.core.records.search import match_columns, matches_texts
+from mulin.core.records.search import build_column_search_filter, contains_all_search_words
 from mulin.portal.search import FEW, ROWS
 from tests import world
 from tests.browsers import signed_in
@@ -143,15 +143,15 @@ def test_people_are_found_by_their_present_names(town: world.World, worker: Clie
     added = people.add_person(name="阿依𠮷 · 买买提", place=town.door, by=town.worker, now=now)
 
     def named(words: str) -> list[str]:
-        return [row.name for row in queries.search(words, viewer=town.worker, newest=True)]
+        return [row.name for row in queries.search_people(words, viewer=town.worker, newest=True)]
 
     assert named("𠮷买") == named("阿依𠮷.买买提") == [added.name]
-    people.edit_person(person=added, name="改名芳", by=town.worker, now=now)
+    people.update_person(person=added, name="改名芳", by=town.worker, now=now)
     assert named("𠮷") == []
     assert named("名芳") == ["改名芳"]
     added.delete()
     assert named("名芳") == []
-    assert [row.name for row in queries.search("3-201", viewer=town.worker)] == [town.wang.name]
+    assert [row.name for row in queries.search_people("3-201", viewer=town.worker)] == [town.wang.name]
 
 
 def test_the_box_reads_what_a_field_reads(town: world.World, worker: Client) -> None:
@@ -250,6 +250,6 @@ def test_a_building_is_not_found_in_a_longer_number(town: world.World, worker: C
     numbers = {title: open_one(town, say(town, title), title).thread.number for title in wanted}
     for page in (look(worker, typed), look(Client(), typed), worker.get("/desk/matters/", {"q": typed}).text):
         assert {title: number in page for title, number in numbers.items()} == wanted
-    assert [matches_texts(typed, [title]) for title in wanted] == list(wanted.values())
-    in_columns = Matter.objects.filter(match_columns(typed, ["title"])).values_list("title", flat=True)
+    assert [contains_all_search_words(typed, [title]) for title in wanted] == list(wanted.values())
+    in_columns = Matter.objects.filter(build_column_search_filter(typed, ["title"])).values_list("title", flat=True)
     assert set(in_columns) == {"七号楼漏水", "17幢和7幢漏水"}

@@ -13,14 +13,14 @@ from django.db.models import Q
 from mulin.apps.voice.actions import answering
 from mulin.apps.voice.models import Matter
 from mulin.core.access.actions import grant_role
-from mulin.core.access.hands import Hand
+from mulin.core.access.hands import Assignee
 from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import direct
 from mulin.core.places.models import Place
 from mulin.core.records import owed
-from mulin.core.records.days import midnight
+from mulin.core.records.days import start_of_day
 from tests.apps.surveys import surveys
 from tests.apps.voice.test_main_job import heard, opened
 from tests.browsers import signed_in
@@ -57,14 +57,16 @@ def test_a_task_names_its_community_in_english() -> None:
 
 def test_news_to_pass_on_is_one_task_until_it_is_told() -> None:
     world = build()
-    drafts = [direct.to_person(world.wang), direct.to_person(world.li)]
-    notifications.tell(app=direct.APP, about="GH-1", text="明天开会。", drafts=drafts, now=later())
+    drafts = [direct.build_person_addressee(world.wang), direct.build_person_addressee(world.li)]
+    notifications.queue_notifications(app=direct.APP, about="GH-1", text="明天开会。", drafts=drafts, now=later())
 
     def days() -> list[date]:
-        return [task.due for task in owed.waiting(world.worker, now=later()) if task.url == "/desk/told/"]
+        return [task.due for task in owed.list_open_tasks(world.worker, now=later()) if task.url == "/desk/told/"]
 
     assert days() == [date(2026, 3, 3)]
-    notifications.told(numbers=[one.number for one in drafts], reached=True, by=world.worker, now=later())
+    notifications.record_contact_attempt(
+        numbers=[one.number for one in drafts], reached=True, by=world.worker, now=later()
+    )
     assert days() == []
 
 
@@ -72,9 +74,9 @@ def test_a_survey_whose_time_is_over_asks_for_its_results() -> None:
     world = build()
     surveys.homes(6)
     survey = surveys.drawn(world, 4)
-    last_day = midnight(survey.closes_on)
+    last_day = start_of_day(survey.closes_on)
     for now, listed in ((last_day, False), (last_day + timedelta(days=1), True)):
-        assert (survey.thread.number in {task.key for task in owed.waiting(world.clerk, now=now)}) is listed
+        assert (survey.thread.number in {task.key for task in owed.list_open_tasks(world.clerk, now=now)}) is listed
 
 
 def test_a_task_names_who_worked_on_it_until_a_colleague_takes_it() -> None:
@@ -85,44 +87,46 @@ def test_a_task_names_who_worked_on_it_until_a_colleague_takes_it() -> None:
     worker, caller = signed_in("gh-worker", "worker", world.gh), signed_in("callback", "callback", world.street)
     other, task = signed_in("office-1", "office", world.street), f"voice.promise_due {number}"
 
-    def hand() -> Hand:
+    def hand() -> Assignee:
         (item,) = worker.get("/desk/tasks/?kind=voice.promise_due").context["page"]
-        return cast("Hand", item.hand)
+        return cast("Assignee", item.hand)
 
-    assert hand() == Hand(world.worker.name, worked=True)
+    assert hand() == Assignee(world.worker.name, worked=True)
     name = other.post("/desk/tasks/", {"take": task, "back": "today"}).wsgi_request.viewer.name
     assert f"</i>{name}</span>" in worker.get("/desk/").text
     worker.post("/desk/tasks/", {"leave": task})
     assert "不能认领" in caller.post("/desk/tasks/", {"take": task}, follow=True).text
-    assert hand() == Hand(name, taken=True)
+    assert hand() == Assignee(name, taken=True)
     worker.post("/desk/tasks/", {"take": task})
-    assert hand() == Hand(world.worker.name, taken=True, mine=True)
+    assert hand() == Assignee(world.worker.name, taken=True, mine=True)
     worker.post("/desk/tasks/", {"leave": task})
     assert not hand().taken
 
 
 def test_the_head_of_its_community_answers_for_a_task_nobody_touched() -> None:
     world = build()
-    notifications.tell(app=direct.APP, about="", text="明天开会。", drafts=[direct.to_person(world.wang)], now=later())
+    notifications.queue_notifications(
+        app=direct.APP, about="", text="明天开会。", drafts=[direct.build_person_addressee(world.wang)], now=later()
+    )
     office = signed_in("office-1", "office", world.street)
     for name, place in (("yx-worker", world.yx), ("gh-colleague", world.gh)):
         grant_role(Login.objects.get(username=name), role="secretary", place=place, by=SYSTEM, now=NOON)
     head = world.colleague.name
     for browser in (office, signed_in("gh-worker", "worker", world.gh)):
         (item,) = browser.get("/desk/tasks/?kind=notifications.tell").context["page"]
-        assert item.hand == Hand(head, head=True)
+        assert item.hand == Assignee(head, head=True)
     assert f"{head}负责" in office.get("/desk/tasks/").text
 
 
 def test_a_kind_that_still_names_a_sign_is_listed() -> None:
     world = build()
-    (judgement,) = (kind for kind in owed.kinds() if kind.name == "voice.judgement")
+    (judgement,) = (kind for kind in owed.list_task_types() if kind.name == "voice.judgement")
     with pytest.deprecated_call():
         kind = replace(judgement, rows=lambda _viewer, _now: Matter.objects.all(), sign=owed.Sign(Matter, Q()))
     with owed._KINDS.override({kind.name: kind}, clear=True):
         number = heard(world).voice.thread.number
         opened(world, number)
-        assert [task.key for task in owed.waiting(world.worker, now=later())] == [number]
+        assert [task.key for task in owed.list_open_tasks(world.worker, now=later())] == [number]
 
 
 def test_today_sends_as_many_queries_for_nine_tasks_as_for_one() -> None:

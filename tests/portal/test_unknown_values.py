@@ -11,15 +11,15 @@ from django.utils import timezone
 
 from mulin.apps.nearby import news
 from mulin.apps.nearby.queries.standing import changes
-from mulin.core.access.capabilities import VERBS
+from mulin.core.access.capabilities import PERMISSIONS
 from mulin.core.gate import SYSTEM, Grant, Viewer
-from mulin.core.news import Span
-from mulin.core.places.actions import rename
+from mulin.core.news import NewsPeriod
+from mulin.core.places.actions import rename_place
 from mulin.core.places.models import Place
-from mulin.core.practices.actions import start_small, switch_practice
-from mulin.core.practices.registry import list_practices
+from mulin.core.practices.actions import disable_optional_features, switch_feature
+from mulin.core.practices.registry import list_switchable_features
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests import town
 from tests.browsers import signed_in
 from tests.world import World, build
@@ -40,7 +40,7 @@ def test_the_hotline_is_named_until_a_telephone_is_entered(world, client, django
     assert "打街道" not in worker.get("/desk/say/").text
     assert "12345" not in client.get("/open311/discovery.json").json()["contact"]
     with django_capture_on_commit_callbacks(execute=True):
-        rename(place=world.street, name="百果街道", phone="0571-88000000", by=SYSTEM, now=timezone.now())
+        rename_place(place=world.street, name="百果街道", phone="0571-88000000", by=SYSTEM, now=timezone.now())
     assert "12345" not in client.get("/in/").text
 
 
@@ -56,17 +56,19 @@ def test_a_page_about_a_community_gives_its_telephone(world: World, client: Clie
 
 def test_the_day_of_an_import_is_no_opening_or_closing(world: World) -> None:
     now = timezone.now()
-    today = local_day(now)
+    today = to_local_date(now)
     day = today - timedelta(days=1)
     town.facility("market", "老菜场", 0, key="list", starts_on=day)
     town.facility("pharmacy", "早关了的药店", 0, key="list", starts_on=day, ends_on=day)
     town.facility("canteen", "新食堂", 0, starts_on=day)
     assert [row.name for row in changes(today - timedelta(days=9), today)] == ["新食堂"]
-    assert [piece.title for piece in news.pieces(Span("BG/GH/", now - timedelta(days=9), now))] == ["家门口新登记一处"]
+    assert [piece.title for piece in news.pieces(NewsPeriod("BG/GH/", now - timedelta(days=9), now))] == [
+        "家门口新登记一处"
+    ]
 
 
 def test_staff_pages_of_a_new_street_state_no_default(world: World) -> None:
-    start_small(street=world.street, now=timezone.now())
+    disable_optional_features(street=world.street, now=timezone.now())
     office = signed_in("office-1", "office", world.street)
     assert "2000年" not in office.get("/desk/rules/").text + office.get("/desk/rules/danger/").text
     assert "待上会" not in office.get("/office/").text
@@ -78,11 +80,11 @@ def test_staff_pages_of_a_new_street_state_no_default(world: World) -> None:
 
 def test_nothing_is_overdue_on_the_first_day_with_every_practice_on(world: World) -> None:
     now = timezone.now()
-    start_small(street=world.street, now=now)
-    for one in list_practices():
+    disable_optional_features(street=world.street, now=now)
+    for one in list_switchable_features():
         if not one.always:
-            switch_practice(code=one.code, place=world.street, on=True, by=SYSTEM, now=now)
-    grants = tuple(Grant(verb, path) for verb in VERBS for path in ("BG/", "BG/GH/"))
-    tasks = owed.waiting(Viewer(ref="login:1", grants=grants), now=now)
+            switch_feature(code=one.code, place=world.street, on=True, by=SYSTEM, now=now)
+    grants = tuple(Grant(verb, path) for verb in PERMISSIONS for path in ("BG/", "BG/GH/"))
+    tasks = owed.list_open_tasks(Viewer(ref="login:1", grants=grants), now=now)
     assert "governance.appraisal" in {task.kind.name for task in tasks}
-    assert [(task.kind.name, task.due) for task in tasks if task.due < local_day(now)] == []
+    assert [(task.kind.name, task.due) for task in tasks if task.due < to_local_date(now)] == []

@@ -17,7 +17,7 @@ from django.utils import timezone
 
 from mulin.core.gate import SYSTEM
 from mulin.core.groups import actions as groups
-from mulin.core.meetings.actions import call, open_meeting
+from mulin.core.meetings.actions import call_meeting, create_meeting
 from mulin.core.places.models import Place
 from mulin.core.records import fragment_cache
 from tests import world
@@ -34,7 +34,7 @@ def town() -> Iterator[world.World]:
     cache.clear()
     town = world.build()
     type(town.committee).objects.filter(pk=town.committee.pk).update(phone="000-0000-0011", hours="每天 8:30 到 17:30")
-    groups.appoint(
+    groups.appoint_to_office(
         group=town.committee, title="主任", holder_name="方素琴", starts_on=world.NOON.date(), by=SYSTEM, now=world.NOON
     )
     yield town
@@ -49,8 +49,8 @@ def body(address: str, browser: Client | None = None) -> str:
 
 def a_talk(town: world.World, title: str = "晾衣绳放在哪里", ahead: timedelta = timedelta(days=9)) -> str:
     now = timezone.now()
-    number = open_meeting(kind="talk", title=title, place=town.gh, by=SYSTEM, now=now).thread.number
-    call(number=number, starts_at=now + ahead, room="二楼", by=SYSTEM, now=now)
+    number = create_meeting(kind="talk", title=title, place=town.gh, by=SYSTEM, now=now).thread.number
+    call_meeting(number=number, starts_at=now + ahead, room="二楼", by=SYSTEM, now=now)
     return number
 
 

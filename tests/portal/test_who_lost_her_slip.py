@@ -18,7 +18,7 @@ from mulin.apps.voice.models import Voice
 from mulin.core.access.models import Look
 from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
@@ -44,7 +44,7 @@ def her_page(world: World, person: Person, name: str = "gh-worker", role: str = 
 
 def visited(world: World, days_ago: int) -> None:
     now = timezone.now()
-    until = local_day(now) + timedelta(days=99)
+    until = to_local_date(now) + timedelta(days=99)
     helper = Helper.objects.create(person=world.li, kind="party", capacity=1, added_at=now, trained_until=until)
     pair = Pair.objects.create(person=world.wang, helper=helper, state=Pair.State.PROPOSED, made_at=now)
     start = now - timedelta(days=days_ago)

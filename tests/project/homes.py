@@ -20,7 +20,7 @@ from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM
 from mulin.core.records import attachments
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
 from tests.cluster import empty_database
 from tests.world import World, build, photo
@@ -49,13 +49,13 @@ def settle() -> Town:
         ).voice.thread
         for words, who in ((SAID, world.wang), (SECOND, world.li))
     ]
-    kept = attachments.keep(heard[0], photo(), role="photo", now=now)
+    kept = attachments.create_attachment(heard[0], photo(), role="photo", now=now)
     matters.open_matter(
         number=heard[0].number, title="楼道灯", description="坏了", category="shared", klass="ordinary",
         ask=world.property, by=world.worker, now=now,
     )  # fmt: skip
     answering.promise(
-        number=heard[0].number, what="换灯", due=local_day(now) + timedelta(days=2), by=world.unit, now=now
+        number=heard[0].number, what="换灯", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now
     )
     return Town(world, heard[0].number, heard[1].number, kept)
 

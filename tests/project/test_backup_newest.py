@@ -87,7 +87,7 @@ def test_the_copy_restores_every_voice_after_a_wrong_clock_and_a_lost_photo(
     intake.record(
         by=world.worker, now=timezone.now(), words="最后一句", channel="counter", place=world.door, speaker=speaker
     )
-    (attachments.folder() / town.photo.path).unlink()
+    (attachments.get_media_folder() / town.photo.path).unlink()
     assert main(["backup"]) == 0
     assert town.photo.path in capsys.readouterr().out
     assert status.last_backup().missing == 1

@@ -48,8 +48,8 @@ def test_the_worker_makes_the_set_and_says_what_it_holds(
     switched: pytest.MonkeyPatch, transactional_db: None, tmp_path: Path
 ) -> None:
     settle()
-    job = jobs.ask(schedule.BACKUP, by=SYSTEM, now=timezone.now())
-    assert running.run_one(timezone.now)
+    job = jobs.enqueue_job(schedule.BACKUP, by=SYSTEM, now=timezone.now())
+    assert running.run_next_job(timezone.now)
     job.refresh_from_db()
     assert job.state == State.DONE
     last = status.last_backup()
@@ -62,8 +62,8 @@ def test_a_setting_nobody_can_read_is_the_jobs_failure(
     switched: pytest.MonkeyPatch, transactional_db: None, tmp_path: Path
 ) -> None:
     switched.setenv("MULIN_BACKUP_RECIPIENT", "age1nonsense")
-    job = jobs.ask(schedule.BACKUP, by=SYSTEM, now=timezone.now())
-    running.run_one(timezone.now)
+    job = jobs.enqueue_job(schedule.BACKUP, by=SYSTEM, now=timezone.now())
+    running.run_next_job(timezone.now)
     job.refresh_from_db()
     assert "MULIN_BACKUP_RECIPIENT" in job.failure
     assert not Shelf(tmp_path / "backups").list_complete_sets()

@@ -16,7 +16,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.core.records.models import Chain, Entry, Sealed, SealKey
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from mulin.project.backup import making, manifest, status
 from mulin.project.backup.backup_folder import Rule, Shelf, kept_keys, kept_sets, name_of
 from mulin.project.backup.refusals import Unusable
@@ -104,7 +104,7 @@ def test_a_set_is_whole_while_others_write(town: Town, shelf: Shelf) -> None:
     def write() -> None:
         try:
             while not stop.is_set():
-                with writing(by=town.world.worker, now=timezone.now()) as writer:
+                with write_to_register(by=town.world.worker, now=timezone.now()) as writer:
                     thread = writer.lock_thread(town.second)
                     for _ in range(3):
                         writer.add_entry(thread, "said", {})

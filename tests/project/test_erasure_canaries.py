@@ -27,18 +27,18 @@ from mulin.core.access import rights_paper
 from mulin.core.access.models import Login
 from mulin.core.exports import NOBODY
 from mulin.core.gate import SYSTEM, Grant, Viewer
-from mulin.core.groups.actions import appoint, join
+from mulin.core.groups.actions import add_group_member, appoint_to_office
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.actions.calling import call, open_meeting
-from mulin.core.meetings.actions.signing import sign_in
+from mulin.core.meetings.actions.calling import call_meeting, create_meeting
+from mulin.core.meetings.actions.signing import sign_in_attendee
 from mulin.core.people import actions as people
 from mulin.core.people import personal_data, queries
-from mulin.core.people.actions.rights import Wrong
+from mulin.core.people.actions.rights import Correction
 from mulin.core.people.models import Person
 from mulin.core.records import attachments, checks, vacuum
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from mulin.engines.text.tokens import index_terms
 from mulin.project.imports import staging
 from tests import world
@@ -93,7 +93,7 @@ def _live_through(town: world.World, her: Person, caplog: pytest.LogCaptureFixtu
         by=town.worker,
         now=now,
     )
-    answering.promise(number=number, what="装门", due=local_day(now), by=town.unit, now=now)
+    answering.promise(number=number, what="装门", due=to_local_date(now), by=town.unit, now=now)
     wanted = answering.want_call(number=number, text="在家吗", by=town.unit, now=now)
     matters.note_call(request=wanted, outcome=WORDS["call"], by=town.worker, now=now)
     answering.deliver(
@@ -113,10 +113,12 @@ def _live_through(town: world.World, her: Person, caplog: pytest.LogCaptureFixtu
     _say(town, "留了名字的一件", speaker=Speaker(name=NAME, phone=PHONE))
     _gives_a_file(answered, her, now)
     son = people.add_person(name="王小明", place=town.door, by=SYSTEM, now=now)
-    people.delegate(principal=her, delegate=son, purposes=["voice"], starts_on=local_day(now), by=town.worker, now=now)
-    people.give_consent(person=her, purpose="news", wording=WORDS["consent"], by=town.worker, now=now)
-    join(group=town.committee, person=her, on=date(2024, 1, 1), by=SYSTEM, now=now)
-    appoint(
+    people.create_delegation(
+        principal=her, delegate=son, purposes=["voice"], starts_on=to_local_date(now), by=town.worker, now=now
+    )
+    people.record_consent(person=her, purpose="news", wording=WORDS["consent"], by=town.worker, now=now)
+    add_group_member(group=town.committee, person=her, on=date(2024, 1, 1), by=SYSTEM, now=now)
+    appoint_to_office(
         group=town.committee,
         title="楼组长",
         person=her,
@@ -127,32 +129,34 @@ def _live_through(town: world.World, her: Person, caplog: pytest.LogCaptureFixtu
     )
     _goes_to_a_meeting(town, her)
     _signs_in(her)
-    with access.look(subjects=[her.uuid], field="phone", purpose=number, by=town.worker, now=now):
+    with access.log_access(subjects=[her.uuid], field="phone", purpose=number, by=town.worker, now=now):
         pass
     staging.keep(f"姓名,备注\n{NAME},门牌名单丙子狗\n".encode(), kind="people", owner="x", name="a.csv", now=now)
-    wrong = people.ask(
+    wrong = people.create_data_request(
         person=her,
         kind="correction",
         proof="identity",
-        wrong=Wrong("other", "", WORDS["right"]),
+        wrong=Correction("other", "", WORDS["right"]),
         by=town.worker,
         now=now,
     )
-    people.refuse(request=wrong, reason=WORDS["refused"], by=town.worker, now=now)
+    people.refuse_data_request(request=wrong, reason=WORDS["refused"], by=town.worker, now=now)
 
 
 def _gives_a_file(voice: Voice, her: Person, now: object) -> None:
     """A photo she brings to the counter."""
-    with writing(by=SYSTEM, now=now, on_behalf_of=str(her.uuid)) as writer:  # type: ignore[arg-type]
-        row = attachments.keep(voice.thread, world.photo("navy"), role="voice", caption=WORDS["file"], now=writer.now)
+    with write_to_register(by=SYSTEM, now=now, on_behalf_of=str(her.uuid)) as writer:  # type: ignore[arg-type]
+        row = attachments.create_attachment(
+            voice.thread, world.photo("navy"), role="voice", caption=WORDS["file"], now=writer.now
+        )
         writer.add_entry(voice.thread, "corrected", {"photos": [row.sha256]})
 
 
 def _goes_to_a_meeting(town: world.World, her: Person) -> None:
     now = timezone.now()
     secretary = Viewer(ref="login:secretary", grants=(Grant("meeting.call", "BG/"),))
-    meeting = open_meeting(kind="talk", title="狗的事", place=town.gh, by=secretary, now=now)
-    call(
+    meeting = create_meeting(kind="talk", title="狗的事", place=town.gh, by=secretary, now=now)
+    call_meeting(
         number=meeting.thread.number,
         starts_at=now + timedelta(days=5),
         room="活动室",
@@ -162,17 +166,17 @@ def _goes_to_a_meeting(town: world.World, her: Person) -> None:
         now=now,
     )
     held, number = now + timedelta(days=5), meeting.thread.number
-    meetings.add_item(number=number, title="狗", by=secretary, now=now)
-    meetings.enlist(number=number, lines=[meetings.Entitled("resident", her)], by=secretary, now=now)
-    seat = sign_in(number=number, person=her, by=secretary, now=held).uuid
-    meetings.dispose(number=number, order=1, text="拴好", by=secretary, now=held)
-    meetings.close(number=number, summary="拴狗", by=secretary, now=held)
+    meetings.add_agenda_item(number=number, title="狗", by=secretary, now=now)
+    meetings.add_to_roll(number=number, lines=[meetings.NewRollLine("resident", her)], by=secretary, now=now)
+    seat = sign_in_attendee(number=number, person=her, by=secretary, now=held).uuid
+    meetings.record_item_result(number=number, order=1, text="拴好", by=secretary, now=held)
+    meetings.close_meeting(number=number, summary="拴狗", by=secretary, now=held)
     meetings.post_minutes(number=number, text="都同意拴狗。", by=secretary, now=held)
     meetings.object_to_minutes(number=number, seat=seat, text=WORDS["objection"], by=secretary, now=held)
 
 
 def _signs_in(her: Person) -> Client:
-    issued = access.issue_card(her, by=SYSTEM, now=timezone.now())
+    issued = access.issue_neighbour_card(her, by=SYSTEM, now=timezone.now())
     client = Client()
     assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
     assert NAME in client.get("/me/").content.decode()
@@ -249,15 +253,15 @@ def in_the_database_file() -> set[str]:
 
 def _is_told_truly(person: Person) -> None:
     """What she is shown before an erasure says of each part what its rows say."""
-    shown = {part.holding.name: (part.goes, set(part.stays)) for part in personal_data.prospects(person)}
+    shown = {part.holding.name: (part.goes, set(part.stays)) for part in personal_data.preview_person_erasure(person)}
     assert shown == {
         part.holding.name: (any(not row.stays for row in part.rows), {row.stays for row in part.rows if row.stays})
-        for part in personal_data.everything(person)
+        for part in personal_data.collect_personal_data(person)
     }
 
 
 def _everything_of(person: Person) -> list[object]:
-    return [(part.holding.name, part.rows) for part in personal_data.everything(person)]
+    return [(part.holding.name, part.rows) for part in personal_data.collect_personal_data(person)]
 
 
 def test_one_person_is_forgotten_everywhere(
@@ -272,12 +276,14 @@ def test_one_person_is_forgotten_everywhere(
     her_login = Login.objects.get(person=her)
     untouched = _everything_of(town.li)
     assert untouched
-    asked = people.ask(
+    asked = people.create_data_request(
         person=her, kind="erasure", proof="identity", note=WORDS["note"], by=town.worker, now=timezone.now()
     )
     for person in Person.objects.all():
         _is_told_truly(person)
-    told = rights_paper.as_file(her, personal_data.everything(her), now=now, discloses=NOBODY).content.decode()
+    told = rights_paper.build_data_copy_json_response(
+        her, personal_data.collect_personal_data(her), now=now, discloses=NOBODY
+    ).content.decode()
     missing = [canary for canary in CANARIES if canary not in told and canary != "门牌名单丙子狗"]
     assert not missing, "the copy does not hold everything"
     assert "a.csv" in told
@@ -290,17 +296,17 @@ def test_one_person_is_forgotten_everywhere(
         assert set(WORDS.values()) - in_the_database_file() <= {WORDS["file"]}, "the scan of the bytes sees"
 
     clerk = Viewer(ref=town.clerk.ref, grants=(Grant("people.erase", "BG/"), Grant("people.edit", "BG/")))
-    people.erase(request=asked, by=clerk, now=timezone.now())
+    people.grant_erasure_request(request=asked, by=clerk, now=timezone.now())
 
     assert not found(caplog)
     if connection.vendor == "sqlite":
-        vacuum.clean_file()
+        vacuum.checkpoint_database_wal()
         assert not in_the_database_file()
-    assert not list(checks.findings()), "the register still verifies"
+    assert not list(checks.run_integrity_checks()), "the register still verifies"
     assert not Login.objects.filter(pk=her_login.pk).exists()
     assert not Attachment.objects.filter(role="voice").exists()
     assert CallRequest.objects.get().outcome == ""
-    assert not queries.living().filter(uuid=her.uuid).exists()
+    assert not queries.list_current_residents().filter(uuid=her.uuid).exists()
     assert _everything_of(town.li) == untouched
     other.refresh_from_db()
     assert other.words.text == "别人说的一件"

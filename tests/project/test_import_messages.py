@@ -58,7 +58,7 @@ def test_a_csv_of_any_common_encoding_comes_in_once(tmp_path: Path, world: World
     assert voice is not None
     assert voice.words.text == "第0件\n说的话 0\n第二行"
     assert voice.heard_at.isoformat() == "2025-03-01T01:10:11+00:00"
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "gb18030"])
@@ -106,7 +106,7 @@ def test_three_broken_rows_of_ten_thousand(tmp_path: Path, world: World) -> None
     outcome = run(written(tmp_path / "m.csv", given), world)
     assert (outcome.read, outcome.new, len(outcome.rejected)) == (10_000, 9_997, 3)
     assert Voice.objects.count() == 9_997
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_every_fault_of_a_row_is_sent_back_by_column(tmp_path: Path, world: World) -> None:

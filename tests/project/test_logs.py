@@ -121,7 +121,7 @@ def test_a_page_of_trouble_shows_the_number_that_the_log_knows(lines: Lines, mon
     def broken() -> None:
         raise ValueError(CANARY)
 
-    monkeypatch.setattr(frame, "duty", broken)
+    monkeypatch.setattr(frame, "get_site_contact", broken)
     client = Client(raise_request_exception=False)
     answer = client.get("/", {"q": CANARY})
     assert answer.status_code == 500

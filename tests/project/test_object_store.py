@@ -16,8 +16,8 @@ from mulin.apps.culture.actions import lessons, uploading
 from mulin.apps.culture.models import Lesson
 from mulin.apps.voice.models import Voice
 from mulin.core import storage
-from mulin.core.jobs.running import run_one
-from mulin.core.people.erasing import forget
+from mulin.core.jobs.running import run_next_job
+from mulin.core.people.erasing import erase_person
 from mulin.core.records import attachments, file_checks
 from mulin.core.records.models import Attachment
 from mulin.project.backup import drilling, making
@@ -58,7 +58,7 @@ def list_names() -> list[str]:
 
 
 def work(*, later: timedelta = timedelta()) -> None:
-    while job := run_one(lambda: timezone.now() + later):
+    while job := run_next_job(lambda: timezone.now() + later):
         assert job.state == "done", job.failure
 
 
@@ -77,26 +77,26 @@ def test_a_report_keeps_its_photo_while_the_store_is_away(store: dict[str, str],
 
 
 def test_streets_of_one_bucket_see_only_their_own_files(store: dict[str, str]) -> None:
-    storage.save("ab/one.jpg", b"0123456789")
-    assert storage.read("ab/one.jpg", range(2, 5)) == b"234"
+    storage.save_file("ab/one.jpg", b"0123456789")
+    assert storage.read_file("ab/one.jpg", range(2, 5)) == b"234"
     for prefix in ("", "ab", "a/b"):
         with use(store | {"MULIN_S3_PREFIX": prefix}):
-            assert (list_names(), storage.read("ab/one.jpg")) == ([], None)
+            assert (list_names(), storage.read_file("ab/one.jpg")) == ([], None)
     with use(store | {"MULIN_S3_BUCKET": "misspelt"}), pytest.raises(storage.StorageUnavailable):
-        storage.read("ab/one.jpg")
+        storage.read_file("ab/one.jpg")
 
 
 def test_an_erased_photo_leaves_the_store(town: Town) -> None:
     assert list_names() == [town.photo.path]
-    attachments.drop(town.photo, by=town.world.worker, now=timezone.now())
+    attachments.delete_attachment(town.photo, by=town.world.worker, now=timezone.now())
     assert list_names() == []
 
 
 def test_what_was_erased_while_the_store_was_away_goes_when_it_is_back(town: Town, store: dict[str, str]) -> None:
     staging.keep("姓名\n李志强\n".encode(), kind="people", owner="a", name="名单.csv", now=timezone.now())
     with take_away(store):
-        attachments.drop(town.photo, by=town.world.worker, now=timezone.now())
-        forget(person=town.world.li, by=town.world.worker, now=timezone.now())
+        attachments.delete_attachment(town.photo, by=town.world.worker, now=timezone.now())
+        erase_person(person=town.world.li, by=town.world.worker, now=timezone.now())
     assert len(list_names()) == 3
     work(later=timedelta(minutes=1))
     assert list_names() == []
@@ -108,9 +108,9 @@ def test_a_staged_list_is_encrypted_and_goes_with_a_person_in_it_or_after_a_day(
         staging.keep(f"姓名\n{name}\n".encode(), kind="people", owner="a", name="名单.csv", now=now)
         for name in ("李志强", "别人")
     )
-    assert "李志强".encode() not in (storage.read(f"imports/{his.uuid}.data") or "李志强".encode())
+    assert "李志强".encode() not in (storage.read_file(f"imports/{his.uuid}.data") or "李志强".encode())
     assert his.data.decode() == "姓名\n李志强\n"
-    forget(person=town.world.li, by=town.world.worker, now=now)
+    erase_person(person=town.world.li, by=town.world.worker, now=now)
     assert set(staging.load_all()) == {other.uuid}
     assert staging.sweep(now=now + timedelta(days=1)) == 1
     assert list_names() == [town.photo.path]
@@ -119,7 +119,7 @@ def test_a_staged_list_is_encrypted_and_goes_with_a_person_in_it_or_after_a_day(
 def test_a_recording_arrives_in_pieces_on_one_server_and_is_finished_on_another(
     town: Town, settings: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(ffmpeg, "installed", lambda: False)
+    monkeypatch.setattr(ffmpeg, "is_ffmpeg_installed", lambda: False)
     data, by, now = b"ID3" + bytes(range(256)) * 40, town.world.worker, timezone.now()
     number = lessons.begin(words=lessons.Words("量血压", "先歇五分钟。"), place=town.world.gh, by=by, now=now).number
     have = [
@@ -130,14 +130,14 @@ def test_a_recording_arrives_in_pieces_on_one_server_and_is_finished_on_another(
     settings.HOME = tmp_path
     work()
     name = f"lessons/{Lesson.objects.get().sound}"
-    assert storage.read(name) == data
+    assert storage.read_file(name) == data
     assert set(list_names()) == {town.photo.path, name}
 
 
 def test_verify_and_backup_name_a_photo_that_the_store_lost(town: Town, tmp_path: Path) -> None:
-    assert list(file_checks.find_missing()) == []
-    storage.delete(town.photo.path)
-    assert [town.photo.path in str(one) for one in file_checks.find_missing()] == [True]
+    assert list(file_checks.verify_attachment_files()) == []
+    storage.delete_file(town.photo.path)
+    assert [town.photo.path in str(one) for one in file_checks.verify_attachment_files()] == [True]
     assert making.make(Shelf(tmp_path), Rule(), now=timezone.now()).manifest.missing == [town.photo.path]
 
 
@@ -151,10 +151,10 @@ def test_a_backup_comes_back_into_an_unused_prefix_without_what_was_erased_since
     town: Town, store: dict[str, str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     shelf, now = Shelf(tmp_path / "backups"), timezone.now()
-    stays = attachments.keep(town.photo.thread, photo("navy"), role="photo", now=now)
+    stays = attachments.create_attachment(town.photo.thread, photo("navy"), role="photo", now=now)
     old = making.make(shelf, Rule(), now=now - timedelta(hours=1))
     assert (old.manifest.files, old.manifest.missing) == (2, [])
-    attachments.drop(town.photo, by=town.world.worker, now=now)
+    attachments.delete_attachment(town.photo, by=town.world.worker, now=now)
     new = making.make(shelf, Rule(), now=timezone.now())
     with new_home(tmp_path / "new") as home:
         words = ("restore", str(old.folder), "--keys", str(new.keys), "--to-home", str(home.folder))
@@ -166,7 +166,7 @@ def test_a_backup_comes_back_into_an_unused_prefix_without_what_was_erased_since
         assert not (home.folder / "files").exists()
     with use(home.extra):
         assert list_names() == [stays.path]
-        assert list(file_checks.find_missing()) == []
+        assert list(file_checks.verify_attachment_files()) == []
     for name, value in store.items():
         monkeypatch.setenv(name, value)
     assert drilling.drill(shelf, now=timezone.now()).wrong == ()
@@ -176,23 +176,23 @@ def test_a_backup_comes_back_into_an_unused_prefix_without_what_was_erased_since
 def test_files_move_into_the_store_and_back_and_erased_ones_stay_away(store: dict[str, str]) -> None:
     with use({}):
         town = settle()
-        stays = attachments.keep(town.photo.thread, photo("navy"), role="photo", now=timezone.now())
+        stays = attachments.create_attachment(town.photo.thread, photo("navy"), role="photo", now=timezone.now())
         with pytest.raises(NotMoved, match="No object store is set"):
             move_files(into_store=True, progress=print)
     assert "names files that are not in" in presence.check_storage()
     assert move_files(into_store=True, progress=print)[0] == 2
-    assert (presence.check_storage(), list(file_checks.find_missing())) == ("", [])
-    attachments.drop(town.photo, by=town.world.worker, now=timezone.now())
+    assert (presence.check_storage(), list(file_checks.verify_attachment_files())) == ("", [])
+    attachments.delete_attachment(town.photo, by=town.world.worker, now=timezone.now())
     assert move_files(into_store=True, progress=print)[0] == 1
     assert list_names() == [stays.path]
-    newer = attachments.keep(stays.thread, photo("teal"), role="photo", now=timezone.now())
+    newer = attachments.create_attachment(stays.thread, photo("teal"), role="photo", now=timezone.now())
     assert move_files(into_store=False, progress=print)[0] == 2
     with use({}):
         assert set(list_names()) == {stays.path, newer.path}
 
 
 def test_the_prefix_of_another_street_is_refused(town: Town) -> None:
-    storage.save(presence.OWNER, b"0" * 64)
+    storage.save_file(presence.OWNER, b"0" * 64)
     assert "files of another street" in presence.check_storage()
     with pytest.raises(NotMoved, match="files of another street"):
         move_files(into_store=True, progress=print)

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from django.test import Client
 
-from mulin.core.csv_export import as_csv
+from mulin.core.csv_export import build_csv
 from mulin.core.places.models import Place
 from mulin.project import cli
 from mulin.project.checking.environment import KNOWN
@@ -32,7 +32,7 @@ def test_its_examples_lead_to_the_first_voice(tmp_path: Path, client: Client) ->
     assert [kind for kind, _table in LISTS] == ["places", "units", "people", "facilities"]
     for kind, table in LISTS:
         rows = [map(str.strip, line.split("|")[1:-1]) for line in table.splitlines() if "---" not in line]
-        (tmp_path / "list.csv").write_bytes(as_csv(rows))
+        (tmp_path / "list.csv").write_bytes(build_csv(rows))
         assert cli.main(["import", kind, str(tmp_path / "list.csv")]) == 0
     said = {"community": Place.objects.get(code="GH").pk, "words": "楼道灯不亮", "kind": "complaint"}
     assert client.post("/say/", said)["Location"].startswith("/said/GH-")

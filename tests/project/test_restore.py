@@ -15,7 +15,7 @@ from django.utils import timezone
 
 from mulin.apps.culture import films
 from mulin.apps.voice.actions import intake
-from mulin.core.people.erasing import forget
+from mulin.core.people.erasing import erase_person
 from mulin.core.people.models import Person
 from mulin.core.records import attachments
 from mulin.core.records.models import Entry
@@ -81,8 +81,8 @@ def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
     assert b"\xff\xd8\xff" not in (old.folder / "files" / f"{town.photo.path}.age").read_bytes()[:16]
 
     intake.withdraw(number=town.second, by=town.world.worker, now=timezone.now(), forget=True)
-    attachments.drop(town.photo, by=town.world.worker, now=timezone.now())
-    forget(person=Person.objects.get(name="李志强"), by=town.world.worker, now=timezone.now())
+    attachments.delete_attachment(town.photo, by=town.world.worker, now=timezone.now())
+    erase_person(person=Person.objects.get(name="李志强"), by=town.world.worker, now=timezone.now())
     new = making.make(shelf, RULE, now=timezone.now(), recipient=key)
 
     packed = tmp_path / "set.tar"

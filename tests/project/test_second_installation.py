@@ -18,7 +18,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django_otp.oath import TOTP
 
-from mulin.core.jobs.running import run_one
+from mulin.core.jobs.running import run_next_job
 from mulin.project import cli
 from tests.trust.walking import Form, Page, shape
 
@@ -88,7 +88,7 @@ def submit(client: Client, page: Page, field: str, **typed: object) -> Page:
 def import_list(client: Client, kind: str, table: str) -> None:
     file = SimpleUploadedFile("list.csv", table.encode("utf-8-sig"))
     submit(client, submit(client, open_page(client, f"/desk/import/{kind}/"), "file", file=file), "key")
-    while run_one(timezone.now) is not None:
+    while run_next_job(timezone.now) is not None:
         pass
 
 
@@ -176,7 +176,7 @@ def begin_every_practice(office: Client) -> None:
     }
     refusals = [begin(office, path, **typed) for path, typed in steps.items()]
     assert not any(refusals), "\n".join(filter(None, refusals))
-    while run_one(timezone.now) is not None:
+    while run_next_job(timezone.now) is not None:
         pass
 
 

@@ -7,13 +7,13 @@ import re
 import pytest
 from django.utils import timezone
 
-from mulin.core.access.actions import begin_second_factor, create_staff_login, disable_login, sign_in_by_password
+from mulin.core.access.actions import create_staff_login, disable_login, sign_in_by_password, start_second_factor_setup
 from mulin.core.access.models import Login, SecondFactor
-from mulin.core.access.viewers import viewer_of
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM
 from mulin.core.places.models import Place
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from mulin.project.cli import main
@@ -33,7 +33,7 @@ def test_on_an_empty_installation_she_gets_a_street_and_a_password_for_once() ->
     username, password = first()
     login = sign_in_by_password(username=username, password=password, address="127.0.0.1", now=NOW)
     assert Place.objects.get().path == "BG/"
-    assert viewer_of(login, today=local_day(NOW)).can("access.manage", "BG/")
+    assert build_login_viewer(login, today=to_local_date(NOW)).can("access.manage", "BG/")
     assert login.first_until is not None
     assert list(Entry.objects.order_by("seq").values_list("verb", "actor")) == [
         ("practices.off", "system"),
@@ -42,7 +42,7 @@ def test_on_an_empty_installation_she_gets_a_street_and_a_password_for_once() ->
         ("password.first", "system"),
     ]
     assert password not in "".join(Entry.objects.values_list("payload", flat=True))
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.mark.django_db
@@ -57,7 +57,7 @@ def test_without_a_street_she_is_told_to_name_one() -> None:
 def test_a_steward_who_lost_phone_and_password_comes_back_in() -> None:
     _name, before = first()
     login = Login.objects.get()
-    begin_second_factor(login)
+    start_second_factor_setup(login)
     _other, _password = first(username="second", name="胡兰")
     disable_login(login, by=SYSTEM, now=NOW)
     _name, after = first(street_name="")

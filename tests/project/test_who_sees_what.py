@@ -17,9 +17,9 @@ from django.utils import timezone
 from mulin.apps.voice.actions import answering, intake, matters
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.access.backend import LoginBackend
-from mulin.core.access.viewers import SLIPS, viewer_of
-from mulin.core.pages import Admission
-from mulin.core.records.days import local_day
+from mulin.core.access.viewers import SLIPS, build_login_viewer
+from mulin.core.pages import PageAccess
+from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
 from tests.world import World, build
 
@@ -37,7 +37,7 @@ def patterns(resolver: URLResolver, before: str = "") -> Iterator[tuple[str, URL
             yield before + str(one.pattern), one
 
 
-def admission(pattern: URLPattern) -> Admission | None:
+def admission(pattern: URLPattern) -> PageAccess | None:
     return getattr(pattern.callback, "admission", None)
 
 
@@ -90,7 +90,7 @@ def numbers(world: World) -> dict[str, str]:
         by=world.worker,
         now=now,
     )
-    due = local_day(now) + timedelta(days=2)
+    due = to_local_date(now) + timedelta(days=2)
     answering.promise(number=said[1], what="换灯", due=due, by=world.unit, now=now)
     answering.want_call(number=said[1], text="在家吗", by=world.unit, now=now)
     return {"waiting": said[0], "running": said[1]}
@@ -125,7 +125,7 @@ def address(route: str, pattern: URLPattern, world: World, number: str) -> str:
     return "/" + written.replace("\\", "")
 
 
-def may_enter(rule: Admission, visitor: str, world: World) -> bool:
+def may_enter(rule: PageAccess, visitor: str, world: World) -> bool:
     viewer = {
         "worker": world.worker,
         "worker elsewhere": world.stranger,
@@ -139,7 +139,7 @@ def may_enter(rule: Admission, visitor: str, world: World) -> bool:
     return viewer is not None and rule.admits(viewer)
 
 
-def look_at(answer: HttpResponse, *, rule: Admission, visitor: str, enters: bool, told: str) -> None:
+def look_at(answer: HttpResponse, *, rule: PageAccess, visitor: str, enters: bool, told: str) -> None:
     """What one visitor got for one request: never a fault, never more than she may see."""
     assert answer.status_code < 500, told
     if told.startswith("get"):  # a program without its key may be told so
@@ -164,7 +164,7 @@ def look_at(answer: HttpResponse, *, rule: Admission, visitor: str, enters: bool
 def _less_repeated(monkeypatch: pytest.MonkeyPatch) -> None:
     """Each login and its roles are read once, and 404 is bare: most answers are 404, and its page is dear."""
     monkeypatch.setattr(LoginBackend, "get_user", staticmethod(lru_cache(LoginBackend().get_user)))
-    monkeypatch.setattr("mulin.core.access.viewers.viewer_of", lru_cache(viewer_of))
+    monkeypatch.setattr("mulin.core.access.viewers.build_login_viewer", lru_cache(build_login_viewer))
     monkeypatch.setattr("mulin.project.urls.handler404", lambda _request, exception: HttpResponseNotFound())
 
 

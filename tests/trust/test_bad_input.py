@@ -24,7 +24,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records import attachments, checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Entry
 from tests.browsers import signed_in
 from tests.core.records.test_attachments import huge, with_place
@@ -53,7 +53,7 @@ def number(world: World) -> str:
         number=number, title="水管", description="滴水", category="shared", klass="ordinary", ask=world.property,
         by=world.worker, now=now,
     )  # fmt: skip
-    due = local_day(now) + timedelta(days=2)
+    due = to_local_date(now) + timedelta(days=2)
     answering.promise(number=number, what="修好", due=due, by=world.unit, now=now)
     return number
 
@@ -133,7 +133,7 @@ def test_a_hostile_file_is_refused_in_words_and_the_words_typed_stay(unit: Clien
     assert said in page
     assert TYPED in page
     assert (Attachment.objects.count(), Entry.objects.count()) == (0, before)
-    assert not [path for path in attachments.folder().rglob("*") if path.is_file()]
+    assert not [path for path in attachments.get_media_folder().rglob("*") if path.is_file()]
 
 
 @pytest.mark.parametrize(
@@ -155,7 +155,7 @@ def test_a_photo_is_stored_anew_under_a_name_of_ours(
     status, page = deliver(unit, number, make(), name)
     assert status == 302, page
     kept = Attachment.objects.get()
-    stored = (attachments.folder() / kept.path).read_bytes()
+    stored = (attachments.get_media_folder() / kept.path).read_bytes()
     assert kept.path == f"{kept.uuid.hex[:2]}/{kept.uuid.hex}.jpg"
     assert b"<script" not in stored
     assert b"PK\x03\x04" not in stored
@@ -328,7 +328,7 @@ def test_a_number_that_does_not_exist(client: Client, world: World, typed: str, 
 
 def test_a_wrong_a_revoked_and_an_unknown_card(client: Client, world: World) -> None:
     now = timezone.now()
-    issued = actions.issue_card(world.wang, by=SYSTEM, now=now)
+    issued = actions.issue_neighbour_card(world.wang, by=SYSTEM, now=now)
     for number, pin in ((issued.card.number, "000000"), ("7K3Q9XHB", issued.pin), ("不是卡号", issued.pin)):
         answer = client.post("/card/", {"number": number, "pin": pin})
         assert answer.status_code == 422
@@ -353,5 +353,5 @@ def test_two_workers_edit_one_matter_and_the_second_sees_both(worker: Client, nu
     assert "另一个标题" in page
     assert "水管滴水" in page
     assert Matter.objects.get().title == "水管滴水"
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
     assert Place.objects.exists()

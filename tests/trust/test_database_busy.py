@@ -105,7 +105,7 @@ def test_what_was_typed_is_sent_again_by_one_press(
     assert client.post(address, fields).status_code == 302, "the same form twice"
     voice = Voice.objects.select_related("words").get()
     assert voice.words.text == WORDS.replace("\r\n", "\n")
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_reading_goes_on_while_another_writes(world: World) -> None:
@@ -136,7 +136,7 @@ def test_a_form_of_another_site_is_not_carried(rf: RequestFactory) -> None:
         try:
             Voice.objects.update(kind="idea")
         except OperationalError:
-            page = errors.server_error(request).content.decode()
+            page = errors.handle_server_error(request).content.decode()
     assert carried(page) == ("", {})
     assert "再试一次" in page
     assert "替您写好的" in page
@@ -146,7 +146,7 @@ def test_a_mistake_of_ours_is_not_called_busy(rf: RequestFactory) -> None:
     try:
         connection.cursor().execute("SELECT 1 FROM no_such_table")
     except Exception:  # noqa: BLE001 - each database names it differently
-        assert errors.server_error(rf.post("/say/", {"words": "话"})).status_code == 500
+        assert errors.handle_server_error(rf.post("/say/", {"words": "话"})).status_code == 500
 
 
 def test_a_program_is_told_in_its_own_format(world: World) -> None:

@@ -21,7 +21,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.places.models import Place
 from mulin.core.records import attachments, checks
 from mulin.core.records.models import Attachment, Sealed
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from mulin.portal import errors
 from tests.trust.walking import checksums
 from tests.world import NOON, build, photo
@@ -108,7 +108,7 @@ def test_a_full_disk_says_so_and_keeps_what_was_typed(limit: Callable[[], Abstra
     code, _page = say(client)
     assert code == 302
     assert Voice.objects.count() == 1
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def half(folder: Path, data: bytes) -> int:
@@ -120,16 +120,16 @@ def half(folder: Path, data: bytes) -> int:
 
 @pytest.mark.django_db
 def test_a_photo_that_does_not_fit_leaves_no_half(monkeypatch: pytest.MonkeyPatch) -> None:
-    with writing(by=SYSTEM, now=NOON) as writer:
+    with write_to_register(by=SYSTEM, now=NOON) as writer:
         made = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
         writer.add_entry(made, "said", {})
     with monkeypatch.context() as patch:
         patch.setattr(Path, "write_bytes", half)
         with pytest.raises(OSError, match="No space"):
-            attachments.keep(made, photo(), role="after", now=NOON)
+            attachments.create_attachment(made, photo(), role="after", now=NOON)
     assert Attachment.objects.count() == 0
-    assert not [path for path in attachments.folder().rglob("*") if path.is_file()]
-    assert attachments.keep(made, photo(), role="after", now=NOON).size > 0
+    assert not [path for path in attachments.get_media_folder().rglob("*") if path.is_file()]
+    assert attachments.create_attachment(made, photo(), role="after", now=NOON).size > 0
 
 
 def page_for(fault: BaseException, rf: RequestFactory) -> tuple[int, str]:
@@ -137,7 +137,7 @@ def page_for(fault: BaseException, rf: RequestFactory) -> tuple[int, str]:
     try:
         raise fault
     except type(fault):
-        answer = errors.server_error(request)
+        answer = errors.handle_server_error(request)
     return answer.status_code, answer.content.decode()
 
 

@@ -22,7 +22,7 @@ from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Commitment, Evaluation
 from mulin.core.gate import Viewer
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.trust.walking import Form, Ground, filled, send
@@ -139,7 +139,7 @@ def test_every_form_with_a_token_is_done_once(ground: Ground, presses: tuple[int
             before |= after
             done += any(code in {200, 302} for code in answers)
     assert done > 80, "the others are refused after what earlier forms did, and prove nothing"
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def rewound(sent: dict[str, object]) -> dict[str, object]:
@@ -172,7 +172,7 @@ def test_of_eight_judgements_with_one_slip_one_counts_and_of_two_units_one_accep
     assert Entry.objects.filter(verb="accepted").count() == 1
     assert sum(not isinstance(one, Exception) for one in came) == 1
 
-    due = local_day(now) + timedelta(days=2)
+    due = to_local_date(now) + timedelta(days=2)
     came = at_once(lambda turn: answering.promise(number=number, what=f"换灯{turn}", due=due, by=world.unit, now=now))
     assert not [one for one in came if isinstance(one, Exception) and not isinstance(one, Refusal)]
     left = list(Commitment.objects.filter(delivered_at=None, dropped_at=None))
@@ -196,4 +196,4 @@ def test_of_eight_judgements_with_one_slip_one_counts_and_of_two_units_one_accep
     assert not [one for one in came if isinstance(one, Exception) and not isinstance(one, Refusal)]
     assert Evaluation.objects.count() == 1
     assert sum(not isinstance(one, Exception) for one in came) == 1
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []

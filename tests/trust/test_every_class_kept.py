@@ -12,9 +12,9 @@ import pytest
 from django.db.models import Model
 from django.utils import timezone
 
-from mulin.core.access.actions import seal_looks_until
+from mulin.core.access.actions import seal_pending_access_log
 from mulin.core.records import checks, retention
-from mulin.core.records.retention import Kept
+from mulin.core.records.retention import RetentionCategory
 from tests.trust.walking import SOAK, WALK, Ground
 
 pytestmark = [pytest.mark.django_db, WALK]
@@ -22,12 +22,15 @@ YEARS = timedelta(days=40_000)
 Row = tuple[type[Any], Any]
 
 
-def due(kept: Kept, now: datetime, **more: int) -> set[Row]:
+def due(kept: RetentionCategory, now: datetime, **more: int) -> set[Row]:
     """Rows, and files that wait for a decision."""
-    return {(type(row), row.pk if isinstance(row, Model) else row.uuid) for row in retention.due(kept, now=now, **more)}
+    return {
+        (type(row), row.pk if isinstance(row, Model) else row.uuid)
+        for row in retention.list_expired_rows(kept, now=now, **more)
+    }
 
 
-def first_day(kept: Kept, now: datetime) -> datetime | None:
+def first_day(kept: RetentionCategory, now: datetime) -> datetime | None:
     """When the oldest of it is due."""
     early, late = -YEARS.days, YEARS.days
     if not due(kept, now + YEARS):
@@ -50,8 +53,8 @@ def _values(model: type[Model]) -> Any:
 
 def test_what_is_due_goes_and_nothing_else(ground: Ground) -> None:
     now, seen = timezone.now(), []
-    seal_looks_until(now=now + timedelta(hours=2))
-    for kept in retention.every():
+    seal_pending_access_log(now=now + timedelta(hours=2))
+    for kept in retention.list_data_categories():
         day = first_day(kept, now)
         if day is None:
             continue
@@ -61,17 +64,17 @@ def test_what_is_due_goes_and_nothing_else(ground: Ground) -> None:
             assert not due(kept, day, days=kept.days + 2), f"{kept.name}: a longer rule keeps it"
             before = rows(going)
             gone = 0
-            while went := retention.step(kept, now=day):
+            while went := retention.delete_expired_batch(kept, now=day):
                 gone += went
             assert gone >= len(going), kept.name
             assert not due(kept, day), kept.name
             after = rows(going)
             others = before.keys() - going
             assert {row: before[row] for row in others} == {row: after.get(row) for row in others}, kept.name
-            assert not SOAK or list(checks.findings()) == [], kept.name
-    assert len(seen) > len(retention.every()) / 2, "the samples hold too little"
+            assert not SOAK or list(checks.run_integrity_checks()) == [], kept.name
+    assert len(seen) > len(retention.list_data_categories()) / 2, "the samples hold too little"
     with ground.undone():  # one verification for all classes
         for kept, day in seen:
-            while retention.step(kept, now=day):
+            while retention.delete_expired_batch(kept, now=day):
                 pass
-        assert list(checks.findings()) == []
+        assert list(checks.run_integrity_checks()) == []

@@ -32,15 +32,15 @@ from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
 from mulin.core import gate
 from mulin.core.access import actions as access
 from mulin.core.access.backend import LoginBackend
-from mulin.core.access.viewers import SLIPS, viewer_of
+from mulin.core.access.viewers import SLIPS, build_login_viewer
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group
 from mulin.core.people import personal_data
 from mulin.core.people.models import Delegation, Person
 from mulin.core.places.models import Place
-from mulin.core.places.queries import community_path
+from mulin.core.places.queries import get_community_path
 from mulin.core.records import fragment_cache
-from mulin.core.records.writing import lines_of
+from mulin.core.records.writing import load_thread_entries
 from tests.browsers import signed_in
 from tests.pages.samples_voice import NUMBERS
 from tests.project.test_who_sees_what import ALL, address
@@ -72,36 +72,42 @@ def _sealed_by(text: Model) -> list[Model]:
             }:
                 found += model._default_manager.filter(**{field.name: text})
     for petition in Petition.objects.all():  # only its entries point to its letters
-        if text in sealed_in(lines_of(petition.voice.thread)):
+        if text in sealed_in(load_thread_entries(petition.voice.thread)):
             found.append(petition.voice)
     return found
 
 
 def _paired(person: Any, viewer: Viewer) -> bool:
     """Whether a pair or a visit that the viewer may see is about her."""
-    pairs = gate.visible(Pair.objects.filter(Q(person=person) | Q(helper__person=person)), viewer, "read")
+    pairs = gate.filter_visible(Pair.objects.filter(Q(person=person) | Q(helper__person=person)), viewer, "read")
     about = Q(pair__person=person) | Q(pair__helper__person=person)
-    opened = gate.visible(Emergency.objects.filter(person=person), viewer, "read")
-    return pairs.exists() or opened.exists() or gate.visible(Visit.objects.filter(about), viewer, "confirm").exists()
+    opened = gate.filter_visible(Emergency.objects.filter(person=person), viewer, "read")
+    return (
+        pairs.exists()
+        or opened.exists()
+        or gate.filter_visible(Visit.objects.filter(about), viewer, "confirm").exists()
+    )
 
 
 def _beside(row: Any, viewer: Viewer) -> bool:
     """What may be read of a row for another reason than its own policy."""
     match row._meta.label:
         case "people.Person":  # who hears her knows who speaks; who helps her, or arranges it, knows both
-            heard = gate.visible(Voice.objects.filter(speaker=row), viewer, "read")
-            helps = gate.visible(Help.objects.filter(Q(helper=row) | Q(served=row)), viewer, "read")
-            listed = gate.visible(SignUp.objects.filter(person=row), viewer, "read")  # who runs it reads its list
-            lent = gate.visible(Loan.objects.filter(person=row), viewer, "read")  # a keeper knows who borrows
+            heard = gate.filter_visible(Voice.objects.filter(speaker=row), viewer, "read")
+            helps = gate.filter_visible(Help.objects.filter(Q(helper=row) | Q(served=row)), viewer, "read")
+            listed = gate.filter_visible(
+                SignUp.objects.filter(person=row), viewer, "read"
+            )  # who runs it reads its list
+            lent = gate.filter_visible(Loan.objects.filter(person=row), viewer, "read")  # a keeper knows who borrows
             me = Person.objects.filter(uuid__in=[viewer.person] if viewer.person else [])
             entrusted = Delegation.objects.filter(Q(principal=row, delegate__in=me) | Q(delegate=row, principal__in=me))
             return any(rows.exists() for rows in (heard, helps, listed, lent, entrusted)) or _paired(row, viewer)
         case "places.Place":  # a door is read with whoever lives or spoke there
-            heard = gate.visible(Voice.objects.filter(place=row), viewer, "read")
+            heard = gate.filter_visible(Voice.objects.filter(place=row), viewer, "read")
             return heard.exists() or any(may_read(person, viewer) for person in Person.objects.filter(place=row))
         case "voice.CallRequest":
             heard = Voice.objects.filter(links__matter=row.matter)
-            return str(row.unit.uuid) in viewer.groups or gate.visible(heard, viewer, "read").exists()
+            return str(row.unit.uuid) in viewer.groups or gate.filter_visible(heard, viewer, "read").exists()
         case "surveys.SurveyWords":
             return viewer.can("voice.read", row.answer.place_path)
         case "meetings.Attendance":  # who comes by an office is named to everybody
@@ -124,14 +130,17 @@ def may_read(row: Any, viewer: Viewer) -> bool:
     own = label == "access.Login" and viewer.ref == f"login:{row.uuid}"  # with the sentences she keeps
     if own or (about and str(about.uuid) == viewer.person):  # her own copy holds everything about her
         return True
-    seen = model in gate.policies() and gate.visible(model._default_manager.filter(pk=row.pk), viewer, "read").exists()
+    seen = (
+        model in gate.get_registered_policies()
+        and gate.filter_visible(model._default_manager.filter(pk=row.pk), viewer, "read").exists()
+    )
     return seen or _beside(row, viewer)
 
 
 def told_where(voice: Voice, viewer: Viewer) -> bool:
     """Whether she must go there, and it was said beforehand that she reads where it is."""
     matter = Matter.objects.filter(links__voice=voice, links__undone_at=None).first()
-    return voice.for_unit and matter is not None and gate.may(viewer, "work", matter)
+    return voice.for_unit and matter is not None and gate.has_permission(viewer, "work", matter)
 
 
 def plant() -> dict[bytes, tuple[Model, str]]:
@@ -150,7 +159,7 @@ def plant() -> dict[bytes, tuple[Model, str]]:
 
 def _by_card(name: str) -> Client:
     client = Client()
-    issued = access.issue_card(Person.objects.get(name=name), by=SYSTEM, now=timezone.now())
+    issued = access.issue_neighbour_card(Person.objects.get(name=name), by=SYSTEM, now=timezone.now())
     assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
     return client
 
@@ -222,7 +231,7 @@ def readings(path: str, clients: dict[str, Client], sent: dict[str, object] | No
 def typing() -> dict[str, dict[str, object]]:
     """What is asked by a POST while somebody types, and only read: what was said before and is like it."""
     matter = Matter.objects.get(thread__number=NUMBERS["running"])
-    home = Place.objects.get(path=community_path(matter.place_path))
+    home = Place.objects.get(path=get_community_path(matter.place_path))
     sent = {"words": f"{matter.title} {matter.description}", "community": home.pk}
     return {"/say/alike/": sent, "/desk/alike/": {**sent, "community": home.path}}
 
@@ -234,7 +243,7 @@ def _less_repeated(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     Parts of pages are cached as in production, so what was built for one visitor may reach the next.
     """
     monkeypatch.setattr(LoginBackend, "get_user", staticmethod(lru_cache(LoginBackend().get_user)))
-    monkeypatch.setattr("mulin.core.access.viewers.viewer_of", lru_cache(viewer_of))
+    monkeypatch.setattr("mulin.core.access.viewers.build_login_viewer", lru_cache(build_login_viewer))
     monkeypatch.setattr("mulin.project.urls.handler404", lambda _request, exception: HttpResponseNotFound())
     monkeypatch.setattr(fragment_cache, "SECONDS", 60)
     yield
@@ -279,7 +288,7 @@ def test_every_column_with_words_about_people_is_planted_or_has_a_reason() -> No
     """A new table joins by being part of somebody's copy (`personal_data.register`)."""
     words = {
         f"{label}.{column.name}"
-        for holding in personal_data.every()
+        for holding in personal_data.list_personal_data_stores()
         for label in set(holding.covers) - PHONES
         for column in apps.get_model(label)._meta.concrete_fields
         if isinstance(column, CharField | TextField) and not column.choices and not MARKS.fullmatch(column.name)

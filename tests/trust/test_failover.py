@@ -22,11 +22,11 @@ from mulin.apps.voice.actions import intake, slips
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.views import enough
 from mulin.core import jobs, storage
-from mulin.core.access.actions.cards import resident_login
+from mulin.core.access.actions.cards import get_or_create_resident_login
 from mulin.core.access.models import Attempt
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.models import Job, State
-from mulin.core.jobs.running import run_one
+from mulin.core.jobs.running import run_next_job
 from mulin.core.records import attachments, checks, retention_job
 from mulin.portal import errors, frame
 from mulin.project.serving import working
@@ -50,7 +50,7 @@ def open_form(world: World, *, signed_in: bool = False, key: str = "k1") -> tupl
     """A browser on the page of reports, and what it is about to send."""
     client = Client(enforce_csrf_checks=True, raise_request_exception=False)
     if signed_in:
-        client.force_login(resident_login(world.wang, now=timezone.now()))
+        client.force_login(get_or_create_resident_login(world.wang, now=timezone.now()))
     client.get("/say/")
     sent = {"community": world.gh.pk, "words": WORDS, "kind": "complaint", "key": key}
     return client, sent | {"csrfmiddlewaretoken": client.cookies["csrf"].value}
@@ -112,23 +112,25 @@ def test_whichever_commit_is_lost_it_is_stored_once_and_she_gets_her_receipt(
         assert any(slips.fits(voice, secret) for secret in re.findall(r"\b\w{4}-\w{4}\b", receipt.text))
         assert list_roles(voice) == ["image"]
     assert stored_unawares >= (2 if stored else 1), "the report's own commit, and the session's after it"
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.mark.parametrize("erased", [False, True])
 def test_the_photo_of_a_failed_commit_does_not_stay_as_a_second_copy(world: World, *, erased: bool) -> None:
     thread = intake.record(by=world.worker, now=NOON, words=WORDS, channel="counter", place=world.door).voice.thread
     with transaction.atomic():
-        first, never_again = (attachments.keep(thread, photo(one), role="photo", now=NOON) for one in ("red", "navy"))
+        first, never_again = (
+            attachments.create_attachment(thread, photo(one), role="photo", now=NOON) for one in ("red", "navy")
+        )
         transaction.set_rollback(True)
-    second = attachments.keep(thread, photo("red"), role="photo", now=NOON)
+    second = attachments.create_attachment(thread, photo("red"), role="photo", now=NOON)
     if erased:
-        attachments.drop(second, by=world.worker, now=NOON)
+        attachments.delete_attachment(second, by=world.worker, now=NOON)
     written = max(file.modified for file in storage.list_files())
     for hours, expected in ((0, {first.path, never_again.path}), (2, {never_again.path})):
         now = written + timedelta(hours=hours)
-        jobs.ask(retention_job.NAME, by=SYSTEM, now=now)
-        while run_one(lambda now=now: now):
+        jobs.enqueue_job(retention_job.NAME, by=SYSTEM, now=now)
+        while run_next_job(lambda now=now: now):
             pass
         assert {file.name for file in storage.list_files()} == expected | (set() if erased else {second.path})
 
@@ -212,7 +214,7 @@ def test_a_write_that_reached_a_standby_is_no_fault_of_ours(rf: RequestFactory) 
     try:
         raise InternalError from psycopg.errors.ReadOnlySqlTransaction()  # noqa: TRY301 - as Django wraps it
     except InternalError:
-        assert errors.server_error(rf.post("/say/", {"words": WORDS})).status_code == 503
+        assert errors.handle_server_error(rf.post("/say/", {"words": WORDS})).status_code == 503
 
 
 @pytest.mark.postgresql
@@ -237,11 +239,11 @@ def test_a_job_does_each_step_once_whichever_commit_is_lost(nth: int, *, stored:
     rows.ask()
     with lose_commit(nth, stored=stored) as commits:
         try:
-            run_one(timezone.now)
+            run_next_job(timezone.now)
         except Exception as fault:  # noqa: BLE001 - the worker's loop takes it; see below
-            assert errors.passing(fault)  # noqa: PT017 - only the lost taking comes through
+            assert errors.is_transient_error(fault)  # noqa: PT017 - only the lost taking comes through
     assert commits.seen == nth
-    run_one(lambda: timezone.now() + timedelta(minutes=3))
+    run_next_job(lambda: timezone.now() + timedelta(minutes=3))
     assert (Job.objects.get().state, rows.counted()) == (State.DONE, [1] * 9)
 
 

@@ -23,9 +23,9 @@ from mulin.core.access import actions as access
 from mulin.core.access.models import Look
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
-from mulin.core.people.actions.marks import remove_mark
-from mulin.core.people.actions.particulars import edit_particulars, remove_identity_number
-from mulin.core.people.handovers import log_handover
+from mulin.core.people.actions.marks import delete_resident_mark
+from mulin.core.people.actions.particulars import remove_identity_number, update_particulars
+from mulin.core.people.handovers import log_data_handover
 from mulin.core.people.models import IdentityNumber, Mark, Person
 from mulin.engines import typeset
 from mulin.project.backup import making
@@ -69,10 +69,10 @@ def list_addresses(*keys: object) -> Iterator[str]:
 def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch) -> None:
     world, now = worlds.build(), timezone.now()
     roll = build_roll(world)
-    wu = edit_particulars(person=roll["wu"], values={"ethnicity": ETHNICITY}, by=SYSTEM, now=now)
+    wu = update_particulars(person=roll["wu"], values={"ethnicity": ETHNICITY}, by=SYSTEM, now=now)
     number, mark = roll.numbers["wu"], wu.marks.get(kind="disabled")
     Mark.objects.filter(pk=mark.pk).update(value=DETAIL, check_due_on=now.date() - timedelta(days=1))
-    log_handover([wu], recipient="区残联", purpose=HANDED, columns=["姓名"], viewer=world.worker, now=now)
+    log_data_handover([wu], recipient="区残联", purpose=HANDED, columns=["姓名"], viewer=world.worker, now=now)
     paper: list[str] = []
 
     def keep_words(name: str, data: object, **_options: object) -> None:
@@ -108,7 +108,7 @@ def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch)
     assert read(client("worker", world.gh)) >= signs - {f",{ETHNICITY}"}, "the walk must be able to find them"
     wrong = {role: client(role, world.street) for role in WRONG_ROLES}
     wrong |= {"another community": client("secretary", world.yx), "passer-by": Client(), "her husband": Client()}
-    issued = access.issue_card(roll["zhou"], by=SYSTEM, now=now)
+    issued = access.issue_neighbour_card(roll["zhou"], by=SYSTEM, now=now)
     assert wrong["her husband"].post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
     looks = Look.objects.filter(field__in=("identity", "marks", "ethnicity")).count()
     assert {role: read(browser) for role, browser in wrong.items()} == {role: set() for role in wrong}
@@ -141,8 +141,8 @@ def test_no_number_stands_in_clear_in_the_database_a_file_the_log_or_a_backup(
     worker.post(f"/desk/people/{roll['jiang'].uuid}/number/show/")
     twin = actions.add_person(name="蒋宝林", place=world.door, by=SYSTEM, now=now)
     actions.merge_people(keep=twin, other=roll["jiang"], by=SYSTEM, now=now)
-    asked = actions.ask(person=twin, kind="copy", proof="identity", by=world.worker, now=now)
-    actions.give_copy(request=asked, by=world.worker, now=now)
+    asked = actions.create_data_request(person=twin, kind="copy", proof="identity", by=world.worker, now=now)
+    actions.grant_copy_request(request=asked, by=world.worker, now=now)
     actions.add_person(name="严阿娣", place=roll["shen91"].place, birth_year=1935, by=SYSTEM, now=now)
     rows = f"姓名,门牌,出生年份,身份证号,低保\n严阿娣,1-101,,{listed},是\n错一位,1-102,{returned},,\n"
     staged = worker.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", rows.encode())})["Location"]
@@ -177,7 +177,7 @@ def test_a_restore_brings_numbers_and_marks_back_but_not_those_deleted_since(
     roll, shelf, now = build_roll(settle().world), Shelf(tmp_path / "backups"), timezone.now()
     old = making.make(shelf, Rule(), now=now - timedelta(hours=1))
     remove_identity_number(person=roll["gu"], by=SYSTEM, now=now)
-    remove_mark(mark=roll["lu"].marks.get(), by=SYSTEM, now=now)
+    delete_resident_mark(mark=roll["lu"].marks.get(), by=SYSTEM, now=now)
     new = making.make(shelf, Rule(), now=now)
     with new_home(tmp_path / "new") as home:
         home.succeeds("restore", str(old.folder), "--keys", str(new.keys), "--to-home", str(home.folder))

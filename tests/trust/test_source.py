@@ -121,7 +121,7 @@ def test_modules_with_a_reason_are_there_and_no_page_is_among_them() -> None:
 
 
 def gated() -> set[str]:
-    return {model.__name__ for model in gate.policies()}
+    return {model.__name__ for model in gate.get_registered_policies()}
 
 
 def ungated(text: str, where: str) -> Iterator[str]:

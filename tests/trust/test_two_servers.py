@@ -79,4 +79,4 @@ def test_forty_say_the_same_at_the_same_moment(servers: tuple[Visit, Visit]) -> 
     numbers = {answer.location.split("/")[2] for answer in said}
     assert len(numbers) == 40
     assert numbers == set(Voice.objects.values_list("thread__number", flat=True))
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []

@@ -33,7 +33,7 @@ from django.urls import Resolver404, resolve
 from django.utils import timezone
 
 from mulin.core.access.models import Login
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.pages import samples
 from tests.queries import statements
 from tests.sounds import wav
@@ -258,7 +258,7 @@ def is_html(answer: HttpResponse) -> bool:
 
 def filled(form: Form, **other: object) -> dict[str, object]:
     """The form as somebody fills it in who means well; `other` says otherwise for some fields."""
-    today = local_day(timezone.now())
+    today = to_local_date(timezone.now())
     words = {
         "phone": "13800001234", "door": "3-201", "birth_year": "1950", "name": "赵小满", "username": "zhaoxiaoman",
         "display_name": "赵小满", "code": "GH9", "about": "", "lat": "", "lon": "", "shape": "", "name_en": "",

@@ -11,26 +11,26 @@ WIDTH, LEAST = 1000, 12  # of the drawing, in its own units; a figure that is no
 _BOX = '<svg viewBox="0 0 1000 24" preserveAspectRatio="none" aria-hidden="true" focusable="false">'
 
 
-def widths(figures: list[int]) -> list[int]:
+def compute_bar_widths(figures: list[int]) -> list[int]:
     """Return the width of each figure's bar; the largest figure fills the drawing.
 
-    >>> widths([4, 1, 0, 400])
+    >>> compute_bar_widths([4, 1, 0, 400])
     [12, 12, 0, 1000]
     """
     most = max(figures, default=0) or 1
     return [max(n * WIDTH // most, LEAST) if n else 0 for n in figures]
 
 
-def bars(rows: Iterable[tuple[str, int, str]], unit: Callable[[int], str] | None = None) -> SafeString:
+def render_bar_list(rows: Iterable[tuple[str, int, str]], unit: Callable[[int], str] | None = None) -> SafeString:
     """Render an HTML list of bars from (label, figure, link) rows; an empty link gives a plain bar.
 
     `unit` is the word behind a figure: one matter, two matters.
 
-    >>> "<b>3 <small>x</small></b>" in bars([("a", 3, "/a/")], lambda n: "x")
+    >>> "<b>3 <small>x</small></b>" in render_bar_list([("a", 3, "/a/")], lambda n: "x")
     True
     """
     found = list(rows)
-    drawn = zip(found, widths([n for _label, n, _link in found]), strict=True)
+    drawn = zip(found, compute_bar_widths([n for _label, n, _link in found]), strict=True)
     lines = []
     for (label, n, link), width in drawn:
         bar = f'{_BOX}<rect class="chart__bar" x="0" y="3" width="{width}" height="18"/></svg>'

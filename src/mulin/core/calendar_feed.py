@@ -18,7 +18,7 @@ from django.db.models import Count, Max
 from django.http import HttpRequest, HttpResponse
 from icalendar import Calendar, Event
 
-from mulin.core.exports import NOBODY, as_download
+from mulin.core.exports import NOBODY, mark_as_download
 from mulin.core.records.models import Entry, Thread
 
 PAST = timedelta(days=92)  # how long an event stays in the calendars that subscribed
@@ -71,7 +71,7 @@ def _load_room_changes() -> dict[str, list[datetime]]:
     return found
 
 
-def _build_event(request: HttpRequest, one: FeedEvent, revision: Revision, room_changes: list[datetime]) -> Event:
+def _build_ical_event(request: HttpRequest, one: FeedEvent, revision: Revision, room_changes: list[datetime]) -> Event:
     changed_at = max([revision.changed_at, *room_changes])
     facts = {
         "uid": f"{one.uid or one.number}@{request.get_host().partition(':')[0]}",
@@ -93,7 +93,7 @@ def _build_event(request: HttpRequest, one: FeedEvent, revision: Revision, room_
     return event
 
 
-def serve_feed(request: HttpRequest, events: Iterable[FeedEvent], *, title: str, file: str) -> HttpResponse:
+def serve_calendar_feed(request: HttpRequest, events: Iterable[FeedEvent], *, title: str, file: str) -> HttpResponse:
     """Return the events as an iCalendar response with the given title and file name."""
     listed, calendar = list(events), Calendar()
     head = {"prodid": "-//Mulin//meetings//ZH", "version": "2.0", "method": "PUBLISH"}
@@ -103,6 +103,6 @@ def serve_feed(request: HttpRequest, events: Iterable[FeedEvent], *, title: str,
     revisions = _load_revisions({one.number for one in listed})
     rooms = _load_room_changes() if any(one.room for one in listed) else {}
     for one in listed:
-        calendar.add_component(_build_event(request, one, revisions[one.number], rooms.get(one.room, [])))
+        calendar.add_component(_build_ical_event(request, one, revisions[one.number], rooms.get(one.room, [])))
     response = HttpResponse(calendar.to_ical(), content_type="text/calendar; charset=utf-8")
-    return as_download(response, file, discloses=NOBODY, inline=True)
+    return mark_as_download(response, file, discloses=NOBODY, inline=True)

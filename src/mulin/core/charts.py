@@ -15,10 +15,10 @@ GRID_LINES = 4
 SPARK_WIDTH, SPARK_HEIGHT = 120, 30
 
 
-def choose_step(most: int) -> int:
+def choose_grid_step(most: int) -> int:
     """Return the round distance between grid lines at which the largest value fits under the top one.
 
-    >>> [choose_step(most) for most in (0, 4, 5, 29, 171, 4001)]
+    >>> [choose_grid_step(most) for most in (0, 4, 5, 29, 171, 4001)]
     [1, 1, 2, 10, 50, 1500]
     """
     scale = 1
@@ -33,14 +33,14 @@ def _join_points(points: Sequence[tuple[int, int]]) -> str:
     return " ".join(f"{x},{y}" for x, y in points)
 
 
-def draw_trend(
+def render_trend_chart(
     description: Text, labels: Sequence[str], *, bars: Sequence[int], dashed: Sequence[int], solid: Sequence[int]
 ) -> SafeString:
     """Render an SVG chart with one series as bars and two as lines, on one scale from zero.
 
     The page also shows the series as a table.
     """
-    step = choose_step(max([0, *bars, *dashed, *solid]))
+    step = choose_grid_step(max([0, *bars, *dashed, *solid]))
     xs = [LEFT + (WIDTH - LEFT) * (2 * n + 1) // (2 * len(labels)) for n in range(len(labels))]
 
     def height(value: int) -> int:
@@ -79,7 +79,7 @@ def draw_trend(
     )
 
 
-def draw_sparkline(title: Text, values: Sequence[int], *, says: Text) -> SafeString:
+def render_sparkline(title: Text, values: Sequence[int], *, says: Text) -> SafeString:
     """Render an SVG sparkline scaled from zero to the peak; `says` is its text alternative."""
     floor, high, last = SPARK_HEIGHT - 4, max(values, default=0) or 1, max(len(values) - 1, 1)
     points = [
@@ -95,7 +95,7 @@ def draw_sparkline(title: Text, values: Sequence[int], *, says: Text) -> SafeStr
     )
 
 
-def draw_meter(percent: int, style: str = "") -> SafeString:
+def render_meter(percent: int, style: str = "") -> SafeString:
     """Render a percentage as a decorative SVG bar, to stand beside the figure."""
     return format_html(
         '<svg class="meter {}" aria-hidden="true" focusable="false"><rect width="100%" height="100%" rx="3"/>'

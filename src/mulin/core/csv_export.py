@@ -17,50 +17,50 @@ from django.utils.timezone import localtime
 if TYPE_CHECKING:
     from openpyxl.worksheet._write_only import WriteOnlyWorksheet
 
-_STARTS = ("=", "+", "-", "@", "\t", "\r", "＝", "＋", "－", "＠")
-_MEASURED = 200  # rows whose cells say how wide a column is
+_FORMULA_PREFIXES = ("=", "+", "-", "@", "\t", "\r", "＝", "＋", "－", "＠")
+_WIDTH_SAMPLE_ROWS = 200  # rows whose cells say how wide a column is
 _NARROWEST, _WIDEST = 8, 48  # characters of a column
 _DAY, _MOMENT = "yyyy-mm-dd", "yyyy-mm-dd hh:mm"
 
 
-def guarded(text: str) -> str:
+def escape_formula(text: str) -> str:
     """Prefix an apostrophe to text that a spreadsheet would evaluate as a formula.
 
-    >>> guarded("=cmd|' /C calc'!A0"), guarded("王桂芳")
+    >>> escape_formula("=cmd|' /C calc'!A0"), escape_formula("王桂芳")
     ("'=cmd|' /C calc'!A0", '王桂芳')
     """
-    return f"'{text}" if text.startswith(_STARTS) else text
+    return f"'{text}" if text.startswith(_FORMULA_PREFIXES) else text
 
 
-def _text(value: object) -> str:
+def _format_cell(value: object) -> str:
     """Return a cell's value as text, with datetimes in local time."""
     if isinstance(value, datetime):
         return f"{localtime(value):%Y-%m-%d %H:%M}"
     return "" if value is None else str(value)
 
 
-def csv_lines(rows: Iterable[Iterable[object]]) -> Iterator[bytes]:
+def stream_csv(rows: Iterable[Iterable[object]]) -> Iterator[bytes]:
     """Yield rows as CSV lines, after a BOM so that Excel reads Chinese correctly."""
     yield BOM_UTF8
     out = io.StringIO(newline="")
     writer = csv.writer(out)
     for row in rows:
-        writer.writerow([guarded(_text(cell)) for cell in row])
+        writer.writerow([escape_formula(_format_cell(cell)) for cell in row])
         yield out.getvalue().encode("utf-8", "replace")
         out.seek(0)
         out.truncate()
 
 
-def as_csv(rows: Iterable[Iterable[object]]) -> bytes:
+def build_csv(rows: Iterable[Iterable[object]]) -> bytes:
     """Return rows as the bytes of one CSV file."""
-    return b"".join(csv_lines(rows))
+    return b"".join(stream_csv(rows))
 
 
-def _width(text: str) -> int:
+def _compute_display_width(text: str) -> int:
     return sum(2 if unicodedata.east_asian_width(sign) in "WF" else 1 for sign in text)
 
 
-def _cell(sheet: WriteOnlyWorksheet, value: object) -> object:
+def _build_xlsx_cell(sheet: WriteOnlyWorksheet, value: object) -> object:
     """Build an XLSX cell: numbers and dates keep their type, and anything else is forced to text."""
     from openpyxl.cell.cell import ILLEGAL_CHARACTERS_RE, WriteOnlyCell  # noqa: PLC0415 - slow to load
 
@@ -71,7 +71,7 @@ def _cell(sheet: WriteOnlyWorksheet, value: object) -> object:
         cell = WriteOnlyCell(sheet, localtime(value).replace(tzinfo=None) if isinstance(value, datetime) else value)
         cell.number_format = _MOMENT if moment else _DAY
         return cell
-    text = ILLEGAL_CHARACTERS_RE.sub("", _text(value))
+    text = ILLEGAL_CHARACTERS_RE.sub("", _format_cell(value))
     if not text or text[0] not in "=#+-.0123456789":
         return text or None  # nothing, so that it is counted and filtered as an empty cell
     cell = WriteOnlyCell(sheet, text)
@@ -80,7 +80,7 @@ def _cell(sheet: WriteOnlyWorksheet, value: object) -> object:
     return cell
 
 
-def _heads(sheet: WriteOnlyWorksheet, names: Sequence[object]) -> list[object]:
+def _build_header_cells(sheet: WriteOnlyWorksheet, names: Sequence[object]) -> list[object]:
     from openpyxl.cell import WriteOnlyCell  # noqa: PLC0415 - slow to load
     from openpyxl.styles import Font  # noqa: PLC0415
 
@@ -90,21 +90,21 @@ def _heads(sheet: WriteOnlyWorksheet, names: Sequence[object]) -> list[object]:
     return list(cells)
 
 
-def as_xlsx(rows: Iterable[Sequence[object]]) -> bytes:
+def build_xlsx(rows: Iterable[Sequence[object]]) -> bytes:
     """Return rows as the bytes of an XLSX workbook, with the first row as a frozen header."""
     from openpyxl import Workbook  # noqa: PLC0415 - slow to load
     from openpyxl.utils import get_column_letter  # noqa: PLC0415
 
     lines = iter(rows)
-    first = list(islice(lines, _MEASURED))
+    first = list(islice(lines, _WIDTH_SAMPLE_ROWS))
     book = Workbook(write_only=True)
     sheet = book.create_sheet()
     sheet.freeze_panes = "A2"
     for number, column in enumerate(zip(*first, strict=True), start=1):
-        widest = max(_width(_text(value)) for value in column) + 2
+        widest = max(_compute_display_width(_format_cell(value)) for value in column) + 2
         sheet.column_dimensions[get_column_letter(number)].width = min(max(widest, _NARROWEST), _WIDEST)
     for number, row in enumerate(chain(first, lines)):
-        sheet.append([_cell(sheet, value) for value in row] if number else _heads(sheet, row))
+        sheet.append([_build_xlsx_cell(sheet, value) for value in row] if number else _build_header_cells(sheet, row))
     out = io.BytesIO()
     book.save(out)
     return out.getvalue()

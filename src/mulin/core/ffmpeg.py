@@ -8,18 +8,23 @@ from pathlib import Path
 
 from mulin.core.media_files import Broken
 
-PATIENCE = 1800  # seconds for one run
+TIMEOUT_SECONDS = 1800  # seconds for one run
 # An upload is read as one of these and as nothing else: a playlist would make ffmpeg open other files.
-READ = ("-protocol_whitelist", "file", "-format_whitelist", "mov,matroska,avi,flv,mpeg,asf,mp3,wav,ogg,flac,amr,aac")
-BARE = ("-map_metadata", "-1", "-map_chapters", "-1")
+SAFE_INPUT_ARGS = (
+    "-protocol_whitelist",
+    "file",
+    "-format_whitelist",
+    "mov,matroska,avi,flv,mpeg,asf,mp3,wav,ogg,flac,amr,aac",
+)
+STRIP_METADATA_ARGS = ("-map_metadata", "-1", "-map_chapters", "-1")
 
 
-def installed() -> bool:
+def is_ffmpeg_installed() -> bool:
     """Return whether both ffmpeg and ffprobe are on the PATH."""
     return bool(shutil.which("ffmpeg") and shutil.which("ffprobe"))
 
 
-def run(program: str, *arguments: str | Path, patience: int = PATIENCE) -> bytes:
+def run_ffmpeg_tool(program: str, *arguments: str | Path, patience: int = TIMEOUT_SECONDS) -> bytes:
     """Run ffmpeg or ffprobe and return its standard output.
 
     Raises

@@ -30,7 +30,7 @@ _PLAIN_CLOCK = re.compile(r"(?:\d{4}-\d\d?-\d\d?[t ])?\d\d?:\d\d(?::\d\d)?")
 
 
 @contextmanager
-def validating(code: str = "invalid") -> Iterator[None]:
+def refusal_as_validation_error(code: str = "invalid") -> Iterator[None]:
     """Convert a `Refusal` raised in a field's or form's `clean` into a `ValidationError`."""
     try:
         yield
@@ -38,7 +38,7 @@ def validating(code: str = "invalid") -> Iterator[None]:
         raise forms.ValidationError(str(refusal), code=code) from refusal
 
 
-class _Shown(forms.Widget):
+class _TextFallbackWidget(forms.Widget):
     """A native browser input that becomes a text box when its value could not be parsed."""
 
     def get_context(self, name: str, value: Any, attrs: dict[str, Any] | None) -> dict[str, Any]:
@@ -49,7 +49,7 @@ class _Shown(forms.Widget):
         return context
 
 
-class DayInput(_Shown, forms.DateInput):
+class DayInput(_TextFallbackWidget, forms.DateInput):
     """The browser's native date picker."""
 
     input_type = "date"
@@ -58,7 +58,7 @@ class DayInput(_Shown, forms.DateInput):
         super().__init__(attrs, format="%Y-%m-%d")
 
 
-class MomentInput(_Shown, forms.DateTimeInput):
+class MomentInput(_TextFallbackWidget, forms.DateTimeInput):
     """The browser's native date and time picker."""
 
     input_type = "datetime-local"
@@ -67,7 +67,7 @@ class MomentInput(_Shown, forms.DateTimeInput):
         super().__init__(attrs, format="%Y-%m-%dT%H:%M")
 
 
-class ClockInput(_Shown, forms.TimeInput):
+class ClockInput(_TextFallbackWidget, forms.TimeInput):
     """The browser's native picker for hour and minute."""
 
     input_type = "time"
@@ -76,11 +76,11 @@ class ClockInput(_Shown, forms.TimeInput):
         super().__init__(attrs, format="%H:%M")
 
 
-class WholeInput(_Shown, forms.NumberInput):
+class IntegerInput(_TextFallbackWidget, forms.NumberInput):
     """The browser's native number input."""
 
 
-class _Typed(forms.Field):
+class _ParsedField(forms.Field):
     """A form field whose text is parsed by a function of `core.typed`."""
 
     read: Callable[[str], Any]
@@ -91,7 +91,7 @@ class _Typed(forms.Field):
             return super().to_python(value)
         if not value.strip():
             return None
-        with validating():
+        with refusal_as_validation_error():
             return type(self).read(value)
 
     def prepare_value(self, value: Any) -> Any:
@@ -102,7 +102,7 @@ class _Typed(forms.Field):
             return value
 
 
-class Dated(_Typed):
+class PlannedDateMixin(_ParsedField):
     """Base of date fields, with a `planned` flag for deadlines and meetings.
 
     The page of a planned date warns of a year whose public holidays are missing.
@@ -113,14 +113,14 @@ class Dated(_Typed):
         self.planned = planned
 
 
-class DayField(Dated, forms.DateField):
+class DayField(PlannedDateMixin, forms.DateField):
     """A date field that accepts the ways in which people write a day."""
 
     widget = DayInput
-    read = staticmethod(typed.day)
+    read = staticmethod(typed.parse_typed_date)
 
 
-class _Timed(_Typed, ReadbackField):
+class _TimeReadbackField(_ParsedField, ReadbackField):
     """A field with a time of day, which asks to confirm a time typed in words or a new time before dawn."""
 
     def clean(self, value: Any) -> Any:
@@ -134,7 +134,7 @@ class _Timed(_Typed, ReadbackField):
         at, day = (value.time(), f"{value:%Y-%m-%d} ") if isinstance(value, datetime) else (value, "")
         if self.doubts_the_night and time() < at < DAWN and self.bound and self.has_changed(self.bound.initial, text):
             return day + _("凌晨 %(time)s（不是下午）") % {"time": f"{at:%H:%M}"}
-        return "" if at == time() or _PLAIN_CLOCK.fullmatch(typed.plain_value(text)) else f"{day}{at:%H:%M}"
+        return "" if at == time() or _PLAIN_CLOCK.fullmatch(typed.normalize_for_parsing(text)) else f"{day}{at:%H:%M}"
 
     @property
     def doubts_the_night(self) -> bool:
@@ -142,11 +142,11 @@ class _Timed(_Typed, ReadbackField):
         return True
 
 
-class MomentField(Dated, _Timed, forms.DateTimeField):
+class MomentField(PlannedDateMixin, _TimeReadbackField, forms.DateTimeField):
     """A date and time field that accepts the ways in which people write them."""
 
     widget = MomentInput
-    read = staticmethod(typed.moment)
+    read = staticmethod(typed.parse_typed_datetime)
 
     @property
     def doubts_the_night(self) -> bool:
@@ -154,27 +154,27 @@ class MomentField(Dated, _Timed, forms.DateTimeField):
         return self.planned
 
 
-class ClockField(_Timed, forms.TimeField):
+class ClockField(_TimeReadbackField, forms.TimeField):
     """A time-of-day field that accepts the ways in which people write a time."""
 
     widget = ClockInput
-    read = staticmethod(typed.clock)
+    read = staticmethod(typed.parse_time_of_day)
 
 
-class WholeField(_Typed, forms.IntegerField):
+class WholeNumberField(_ParsedField, forms.IntegerField):
     """An integer field that accepts the ways in which people write a whole number."""
 
-    widget = WholeInput
-    read = staticmethod(typed.whole)
+    widget = IntegerInput
+    read = staticmethod(typed.parse_int)
 
 
-class YearField(WholeField):
+class YearField(WholeNumberField):
     """A form field for a year of birth."""
 
-    read = staticmethod(typed.year)
+    read = staticmethod(typed.parse_birth_year)
 
 
-class ReadField(ReadbackField, forms.CharField):
+class ParsedTextField(ReadbackField, forms.CharField):
     """A text field whose `read` method parses the value; a refusal becomes the field's error."""
 
     def __init__(self, *, max_length: int = typed.LONGEST, empty: Any = None, **kwargs: Any) -> None:
@@ -190,13 +190,13 @@ class ReadField(ReadbackField, forms.CharField):
         text = super().clean(value)
         if not text:
             return self.empty
-        with validating():
+        with refusal_as_validation_error():
             read = self.read(text)
         self.require_confirmation(text, read)
         return read
 
 
-class _Hundredths(ReadField):
+class _HundredthsField(ParsedTextField):
     """A quantity field whose cleaned and initial values are in hundredths."""
 
     def widget_attrs(self, widget: forms.Widget) -> dict[str, Any]:
@@ -205,10 +205,10 @@ class _Hundredths(ReadField):
 
     def prepare_value(self, value: Any) -> Any:
         """Format an initial value in hundredths; leave submitted text unchanged."""
-        return costs.figure(value) if isinstance(value, int) else value
+        return costs.format_hundredths(value) if isinstance(value, int) else value
 
 
-class AmountField(_Hundredths):
+class AmountField(_HundredthsField):
     """A money field that parses yuan (8,000元, 1.2万) into fen; zero is refused unless `allow_zero`."""
 
     def __init__(self, *, allow_zero: bool = False, **kwargs: Any) -> None:
@@ -217,14 +217,14 @@ class AmountField(_Hundredths):
 
     def read(self, text: str) -> int:
         """Parse a typed sum of yuan into fen."""
-        return 0 if self.allow_zero and not typed.read_sum(text).hundredths else costs.amount(text)
+        return 0 if self.allow_zero and not typed.parse_money(text).hundredths else costs.parse_amount(text)
 
     def describe(self, text: str, value: int) -> str:
         """Return the sum in digits for confirmation, or "" if it was typed in plain digits."""
-        return "" if _PLAIN_SUM.fullmatch(typed.plain_value(text)) else costs.said(value)
+        return "" if _PLAIN_SUM.fullmatch(typed.normalize_for_parsing(text)) else costs.format_amount(value)
 
 
-class AreaField(_Hundredths):
+class AreaField(_HundredthsField):
     """An area field in hundredths of a square metre; a bare number is in `unit`, or refused if that is empty."""
 
     def __init__(self, *, unit: str = "平方米", required: bool = False, empty: int | None = 0, **kwargs: Any) -> None:
@@ -235,7 +235,7 @@ class AreaField(_Hundredths):
     def read(self, text: str) -> int:
         """Parse a typed area into hundredths of a square metre."""
         try:
-            return typed.read_area(text, self.unit).hundredths
+            return typed.parse_area(text, self.unit).hundredths
         except Refusal as refusal:
             if self.unit:
                 raise Refusal(_("请只写平方米数，像 12000.5 这样。")) from refusal
@@ -243,15 +243,18 @@ class AreaField(_Hundredths):
 
     def describe(self, text: str, value: int) -> str:
         """Return the area in square metres (and mu, if typed so) for confirmation; "" for plain input."""
-        if _PLAIN_AREA.fullmatch(typed.plain_value(text)):
+        if _PLAIN_AREA.fullmatch(typed.normalize_for_parsing(text)):
             return ""
-        figures = {"metres": costs.figure(value), "mu": costs.figure(round(value / typed.AREA_UNITS["亩"]))}
-        if typed.read_area(text, self.unit).own_unit == "亩":
+        figures = {
+            "metres": costs.format_hundredths(value),
+            "mu": costs.format_hundredths(round(value / typed.AREA_UNITS["亩"])),
+        }
+        if typed.parse_area(text, self.unit).own_unit == "亩":
             return _("%(metres)s 平方米（%(mu)s 亩）") % figures
         return _("%(n)s 平方米") % {"n": figures["metres"]}
 
 
-class PhoneField(ReadField):
+class PhoneField(ParsedTextField):
     """A telephone field that normalises the number; `autocomplete` is "tel" for the visitor's own number."""
 
     def __init__(self, *, required: bool = False, autocomplete: str = "off", **kwargs: Any) -> None:
@@ -262,8 +265,8 @@ class PhoneField(ReadField):
 
     def read(self, text: str) -> str:
         """Normalise a telephone number; the field's initial number is accepted even if invalid."""
-        with validating("telephone"):
-            return phones.clean(text, stored=[self.bound.initial] if self.bound else [])
+        with refusal_as_validation_error("telephone"):
+            return phones.clean_phone_number(text, stored=[self.bound.initial] if self.bound else [])
 
 
 class TokenField(forms.CharField):

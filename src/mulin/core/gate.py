@@ -70,7 +70,7 @@ class Viewer:
         return condition or Q(pk__in=[])
 
 
-PASSER_BY = Viewer()
+ANONYMOUS = Viewer()
 SYSTEM = Viewer(ref="system", name="系统")
 
 AnyModel = TypeVar("AnyModel", bound=Model)
@@ -89,7 +89,7 @@ class Policy(Protocol):
 
 
 @dataclass(frozen=True)
-class Public:
+class PublicPolicy:
     """The access policy for rows that everybody may read.
 
     Any other operation needs the permission `verb` at the path in `column`. Without a `verb`, the
@@ -105,11 +105,11 @@ class Public:
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
         """Allow reading to everybody, and other operations to holders of the policy's permission."""
-        return verb == "read" or (bool(self.verb) and viewer.can(self.verb, _path(row, self.column)))
+        return verb == "read" or (bool(self.verb) and viewer.can(self.verb, _get_place_path(row, self.column)))
 
 
 @dataclass(frozen=True)
-class Holders:
+class PermissionPolicy:
     """The access policy for rows restricted to holders of the permission `verb` at the path in `column`."""
 
     verb: str
@@ -121,10 +121,10 @@ class Holders:
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:  # noqa: ARG002
         """Allow any operation, reading included, to holders of the policy's permission at the row's place."""
-        return viewer.can(self.verb, _path(row, self.column))
+        return viewer.can(self.verb, _get_place_path(row, self.column))
 
 
-def _path(row: Model, column: str) -> str:
+def _get_place_path(row: Model, column: str) -> str:
     path: str = attrgetter(column.replace("__", "."))(row)
     return path
 
@@ -137,33 +137,33 @@ def register(model: type[Model], policy: Policy) -> None:
     _policies.add(model, policy)
 
 
-def policies() -> dict[type[Model], Policy]:
+def get_registered_policies() -> dict[type[Model], Policy]:
     """Return every registered policy by model, for the tests that check them all."""
     return dict(_policies)
 
 
-def visible(rows: QuerySet[AnyModel], viewer: Viewer, purpose: str) -> QuerySet[AnyModel]:
+def filter_visible(rows: QuerySet[AnyModel], viewer: Viewer, purpose: str) -> QuerySet[AnyModel]:
     """Filter a queryset to the rows the viewer may see for `list`, `read`, `search`, `export` or `print`."""
     return _policies[rows.model].visible(rows, viewer, purpose)
 
 
-def may(viewer: Viewer, verb: str, row: Model) -> bool:
+def has_permission(viewer: Viewer, verb: str, row: Model) -> bool:
     """Return whether the model's policy gives the viewer the permission on the row."""
     return _policies[type(row)].may(viewer, verb, row)
 
 
-def get(rows: QuerySet[AnyModel], viewer: Viewer, purpose: str, **lookup: Any) -> AnyModel:
+def get_visible_or_404(rows: QuerySet[AnyModel], viewer: Viewer, purpose: str, **lookup: Any) -> AnyModel:
     """Return the one row that matches the lookup and is visible to the viewer.
 
     Hidden and missing rows both answer 404.
     """
     # Not `first()`: the lookup names one row, and Django takes twice as long to compile an ordered query with joins.
-    for row in visible(rows, viewer, purpose).filter(**lookup).order_by()[:1]:
+    for row in filter_visible(rows, viewer, purpose).filter(**lookup).order_by()[:1]:
         return row
     raise Http404
 
 
-def need(viewer: Viewer, verb: str, row: Model) -> None:
+def require_permission(viewer: Viewer, verb: str, row: Model) -> None:
     """Raise Http404 unless the viewer has the permission on the row."""
-    if not may(viewer, verb, row):
+    if not has_permission(viewer, verb, row):
         raise Http404

@@ -54,7 +54,7 @@ def list_next_steps(thread: Thread, viewer: Viewer, now: datetime) -> list[Link]
     return list(_next_steps[thread.kind](thread, viewer, now)) if thread.kind in _next_steps else []
 
 
-def get_builder(thread_kind: str) -> Builder | None:
+def find_post_builder(thread_kind: str) -> Builder | None:
     """Return the chat post builder for a kind of thread, or None."""
     return _builders.get(thread_kind)
 

@@ -31,12 +31,12 @@ MOVED = {
 _TODAY = {stored: label for label, stored in MOVED.items()}
 
 
-def stored_label(model: type[Model]) -> str:
+def get_stored_label(model: type[Model]) -> str:
     """Return the label under which stored data names a model."""
     label = str(model._meta.label)  # noqa: SLF001 - Django's documented options
     return MOVED.get(label, label)
 
 
-def model_of(stored: str) -> type[Model]:
+def get_model_by_stored_label(stored: str) -> type[Model]:
     """Return the model that a stored label names."""
     return apps.get_model(_TODAY.get(stored, stored))

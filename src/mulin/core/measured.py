@@ -13,22 +13,22 @@ from django.db.models import Q
 
 from mulin.core.measuring import RESIDENTS, VILLAGE
 from mulin.core.places.models import Estate, Kind, Place
-from mulin.core.places.queries import COMMUNITIES, community_path
+from mulin.core.places.queries import COMMUNITIES, get_community_path
 from mulin.core.records import definitions
-from mulin.core.records.definitions import Definition, Shape, shifted
+from mulin.core.records.definitions import Aggregation, IndicatorDefinition, shift_month
 from mulin.core.records.models import Measured
-from mulin.core.records.rates import LEAST, Rate
+from mulin.core.records.rates import MIN_SAMPLE_SIZE, Rate
 from mulin.engines.sample import cover_list
 
 YEAR = 12
-FRESH = 15  # months for which a survey stands as this year's: the next one may be a little late
+SURVEY_VALID_MONTHS = 15  # months for which a survey stands as this year's: the next one may be a little late
 ESTATES = (VILLAGE, *Estate.values)
 NEWCOMERS, LANDLESS = "newcomers", "landless"
-REDRAWN = 5  # a place whose residents changed by more than one in so many is another place
-ADDED = ("good", "n", "silent", "noted", "noted_good", "rushed")
+BOUNDARY_CHANGE_DIVISOR = 5  # a place whose residents changed by more than one in so many is another place
+ADDITIVE_COLUMNS = ("good", "n", "silent", "noted", "noted_good", "rushed")
 
 
-class Sum(NamedTuple):
+class IndicatorCell(NamedTuple):
     """One indicator's values for one place: the columns of `Measured`."""
 
     good: int = 0
@@ -53,14 +53,14 @@ class Sum(NamedTuple):
             return Rate(self.good, self.n).interval
         return None if self.low is None or self.high is None else (self.low, self.high)
 
-    def compare_significantly(self, other: Sum) -> int:
+    def compare_significantly(self, other: IndicatorCell) -> int:
         """Return 1 or -1 if this value is significantly above or below the other, otherwise 0."""
         mine, theirs = self.interval, other.interval
         return (mine[0] > theirs[1]) - (mine[1] < theirs[0]) if mine and theirs else 0
 
 
 @dataclass
-class Count:
+class IndicatorCount:
     """One indicator at all places, for a month or a sum of months; `again` is a later recount that differed."""
 
     month: date
@@ -70,55 +70,58 @@ class Count:
     number: str
     at: datetime
     erased: bool
-    cells: dict[str, Sum] = field(default_factory=dict)
-    again: Count | None = None
+    cells: dict[str, IndicatorCell] = field(default_factory=dict)
+    again: IndicatorCount | None = None
 
-    def __getitem__(self, place: str) -> Sum:
-        return self.cells.get(place) or Sum()
+    def __getitem__(self, place: str) -> IndicatorCell:
+        return self.cells.get(place) or IndicatorCell()
 
 
-def _added(counts: Sequence[Count]) -> Count:
-    parts: dict[str, list[Sum]] = defaultdict(list)
+def _sum_monthly_counts(counts: Sequence[IndicatorCount]) -> IndicatorCount:
+    parts: dict[str, list[IndicatorCell]] = defaultdict(list)
     for one in counts:
         for place, cell in one.cells.items():
             parts[place].append(cell)
-    cells = {place: Sum(*map(sum, [*zip(*some, strict=True)][: len(ADDED)])) for place, some in parts.items()}
+    cells = {
+        place: IndicatorCell(*map(sum, [*zip(*some, strict=True)][: len(ADDITIVE_COLUMNS)]))
+        for place, some in parts.items()
+    }
     last, latest = counts[-1], max(counts, key=lambda one: one.at)
-    return Count(last.month, last.version, counts[0].first, last.last, "", latest.at, latest.erased, cells)
+    return IndicatorCount(last.month, last.version, counts[0].first, last.last, "", latest.at, latest.erased, cells)
 
 
-def _cover(sizes: dict[str, int], hidden: set[str]) -> set[str]:
+def _find_complementary_suppressions(sizes: dict[str, int], hidden: set[str]) -> set[str]:
     """Return the places of a list to hide so that its total does not reveal those already hidden."""
-    if sizes.get("", 0) >= LEAST:  # what is left of the whole is never told, and covers them
+    if sizes.get("", 0) >= MIN_SAMPLE_SIZE:  # what is left of the whole is never told, and covers them
         return set()
-    counts = [min(size, LEAST - 1) if place in hidden else size for place, size in sizes.items()]
-    return {place for place, hide in zip(sizes, cover_list(counts, LEAST), strict=True) if hide}
+    counts = [min(size, MIN_SAMPLE_SIZE - 1) if place in hidden else size for place, size in sizes.items()]
+    return {place for place, hide in zip(sizes, cover_list(counts, MIN_SAMPLE_SIZE), strict=True) if hide}
 
 
-class Book:
+class IndicatorHistory:
     """The stored values of some indicators up to a month; without `list_monthly_counts`, only this year's and last year's."""
 
-    def __init__(self, month: date, wanted: Collection[Definition], *, series: bool = False) -> None:
+    def __init__(self, month: date, wanted: Collection[IndicatorDefinition], *, series: bool = False) -> None:
         self.month = month
-        every = [one.key for one in wanted if one.shape is Shape.ASKED]
-        long = [one.key for one in wanted if series or one.shape is Shape.SUMMED]
+        every = [one.key for one in wanted if one.shape is Aggregation.ASKED]
+        long = [one.key for one in wanted if series or one.shape is Aggregation.SUMMED]
         rows = Measured.objects.filter(
             Q(key__in=every)
-            | Q(key__in=long + [RESIDENTS] * series, month__gt=shifted(month, -2 * YEAR))
-            | Q(key__in=[RESIDENTS, *(one.key for one in wanted)], month__in=[month, shifted(month, -YEAR)]),
+            | Q(key__in=long + [RESIDENTS] * series, month__gt=shift_month(month, -2 * YEAR))
+            | Q(key__in=[RESIDENTS, *(one.key for one in wanted)], month__in=[month, shift_month(month, -YEAR)]),
             month__lte=month,
         )
-        cells: dict[tuple[str, date, int], dict[str, Sum]] = defaultdict(dict)
-        for row in rows.values_list("key", "month", "turn", "place", *Sum._fields):
-            cells[row[:3]][row[3]] = Sum._make(row[4:])
+        cells: dict[tuple[str, date, int], dict[str, IndicatorCell]] = defaultdict(dict)
+        for row in rows.values_list("key", "month", "turn", "place", *IndicatorCell._fields):
+            cells[row[:3]][row[3]] = IndicatorCell._make(row[4:])
         # The days are the same at every place, and reading them is what takes time.
         heads = rows.filter(place=self.top.path).order_by("month", "turn")
-        self.counts: dict[str, dict[date, Count]] = defaultdict(dict)
+        self.counts: dict[str, dict[date, IndicatorCount]] = defaultdict(dict)
         for head in heads.values_list(
             "month", "version", "first", "last", "number", "counted_at", "erased", "key", "turn"
         ):
             key, turn = head[7:]
-            count = Count(*head[:7], cells[key, head[0], turn])
+            count = IndicatorCount(*head[:7], cells[key, head[0], turn])
             if turn:
                 self.counts[key][count.month].again = count
             else:
@@ -145,45 +148,47 @@ class Book:
         found = {one.path: set[str]() for one in self.communities}
         for one in self._places:
             if one.kind == Kind.COMPOUND:
-                found[community_path(one.path)].add(one.estate)
+                found[get_community_path(one.path)].add(one.estate)
         return found | {one.path: {VILLAGE} for one in self.communities if one.kind == Kind.VILLAGE}
 
-    def find_current_count(self, one: Definition, month: date | None = None) -> Count | None:
+    def find_current_count(self, one: IndicatorDefinition, month: date | None = None) -> IndicatorCount | None:
         """Return an indicator's count as of a month, never adding up months of different versions."""
         month, counts = month or self.month, self.counts[one.key]
-        if one.shape is Shape.ASKED:
-            return next((counts[at] for at in reversed(counts) if shifted(month, -FRESH) < at <= month), None)
-        if one.shape is not Shape.SUMMED or month not in counts:
+        if one.shape is Aggregation.ASKED:
+            return next(
+                (counts[at] for at in reversed(counts) if shift_month(month, -SURVEY_VALID_MONTHS) < at <= month), None
+            )
+        if one.shape is not Aggregation.SUMMED or month not in counts:
             return counts.get(month)
-        year = [it for at, it in counts.items() if shifted(month, -YEAR) < at <= month]
+        year = [it for at, it in counts.items() if shift_month(month, -YEAR) < at <= month]
         year = [it for it in year if it.version == counts[month].version]
-        found = _added(year)
+        found = _sum_monthly_counts(year)
         if any(it.again for it in year):
-            found.again = _added([it.again or it for it in year])
+            found.again = _sum_monthly_counts([it.again or it for it in year])
         return found
 
-    def find_previous_count(self, one: Definition, now: Count | None) -> Count | None:
+    def find_previous_count(self, one: IndicatorDefinition, now: IndicatorCount | None) -> IndicatorCount | None:
         """Return an indicator's count of a year earlier, or that of the previous survey."""
-        if one.shape is not Shape.ASKED:
-            return self.find_current_count(one, shifted(self.month, -YEAR))
+        if one.shape is not Aggregation.ASKED:
+            return self.find_current_count(one, shift_month(self.month, -YEAR))
         return next((it for it in reversed(self.counts[one.key].values()) if it is not now), None)
 
-    def _find_nearest_population(self, month: date) -> Count | None:
+    def _find_nearest_population(self, month: date) -> IndicatorCount | None:
         counts = self.counts[RESIDENTS]
         return counts[min(counts, key=lambda at: abs(at - month))] if counts else None
 
-    def has_boundary_changed(self, place: str, one: Count, other: Count) -> bool:
+    def has_boundary_changed(self, place: str, one: IndicatorCount, other: IndicatorCount) -> bool:
         """Return whether a place's population changed so much that two counts cannot be compared."""
         sizes = sorted(living[place].n for it in (one, other) if (living := self._find_nearest_population(it.month)))
-        return bool(sizes) and (sizes[1] - sizes[0]) * REDRAWN > sizes[1]
+        return bool(sizes) and (sizes[1] - sizes[0]) * BOUNDARY_CHANGE_DIVISOR > sizes[1]
 
-    def compute_suppressed_places(self, one: Definition, count: Count) -> set[str]:
+    def compute_suppressed_places(self, one: IndicatorDefinition, count: IndicatorCount) -> set[str]:
         """Return the places to hide: those under ten people, and enough others to defeat subtraction."""
         top, living = self.top.path, self._find_nearest_population(count.month)
 
         def size(good: int, n: int) -> int:
             # Of a survey neither those who said yes nor the others may be few.
-            return min(part for part in (good, n - good) if part) if n and one.shape is Shape.ASKED else n
+            return min(part for part in (good, n - good) if part) if n and one.shape is Aggregation.ASKED else n
 
         def listed(places: Iterable[str], beside: Iterable[str] = ()) -> dict[str, int]:
             """Their sizes, and under "" that of what is left of the whole."""
@@ -192,33 +197,38 @@ class Book:
             rest = size(count[top].good - sum(it.good for it in named), count[top].n - sum(it.n for it in named))
             return {place: size(it.good, it.n) for place, it in cells.items()} | {"": rest}
 
-        found = {place for place, it in count.cells.items() if 0 < size(it.good, it.n) < LEAST}
-        found |= {place for place in (top, *self._estates) if living and living[place].n < LEAST and count[place].n}
+        found = {place for place, it in count.cells.items() if 0 < size(it.good, it.n) < MIN_SAMPLE_SIZE}
+        found |= {
+            place for place in (top, *self._estates) if living and living[place].n < MIN_SAMPLE_SIZE and count[place].n
+        }
         if top in found:
             return set(count.cells)
         if VILLAGE in count.cells:
             villages = [place for place, kinds in self._estates.items() if VILLAGE in kinds]
-            found |= _cover({place: count[place].n for place in villages}, found)
-            found |= _cover(listed((it for it in self._estates if it not in villages), villages), found)
-        found |= _cover(listed(self._estates), found - {""})
+            found |= _find_complementary_suppressions({place: count[place].n for place in villages}, found)
+            found |= _find_complementary_suppressions(
+                listed((it for it in self._estates if it not in villages), villages), found
+            )
+        found |= _find_complementary_suppressions(listed(self._estates), found - {""})
         for estate in Estate.values:
             inside = [place for place, kinds in self._estates.items() if kinds == {estate} and place not in found]
             touching = [place for place, kinds in self._estates.items() if estate in kinds]
             rests = [abs(count[estate].n - sum(count[place].n for place in some)) for some in (inside, touching)]
-            found |= {estate} if any(0 < rest < LEAST for rest in rests) else set()
+            found |= {estate} if any(0 < rest < MIN_SAMPLE_SIZE for rest in rests) else set()
         for places in (ESTATES, [NEWCOMERS], [LANDLESS]):
-            found |= _cover(listed(places), found - {""})
+            found |= _find_complementary_suppressions(listed(places), found - {""})
         return found - {""}
 
-    def list_monthly_counts(self, one: Definition, place: str) -> list[tuple[Count, bool]]:
+    def list_monthly_counts(self, one: IndicatorDefinition, place: str) -> list[tuple[IndicatorCount, bool]]:
         """Return each stored month, latest first, and whether it may be shown; summed months mask each other."""
         counts = list(reversed(self.counts[one.key].values()))
         found = {
             str(it.month)
             for it in counts
-            if place in self.compute_suppressed_places(definitions.named(one.key, it.version) or one, it)
+            if place
+            in self.compute_suppressed_places(definitions.find_indicator_definition(one.key, it.version) or one, it)
         }
-        if one.shape is Shape.SUMMED:
+        if one.shape is Aggregation.SUMMED:
             for year in (counts[:YEAR], counts[YEAR:]):
-                found |= _cover({str(it.month): it[place].n for it in year}, found)
+                found |= _find_complementary_suppressions({str(it.month): it[place].n for it in year}, found)
         return [(it, str(it.month) not in found) for it in counts]

@@ -20,42 +20,49 @@ from django.utils.translation import gettext_lazy as _
 from mulin import canon
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM
-from mulin.core.jobs.work import Work
+from mulin.core.jobs.work import JobRun
 from mulin.core.people import taking_part
-from mulin.core.places.acts import acts_of
+from mulin.core.places.acts import write_place_entries
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import community_path, street
+from mulin.core.places.queries import find_subdistrict, get_community_path
 from mulin.core.records import checks, definitions, entry_text
 from mulin.core.records.checks import Finding
-from mulin.core.records.days import local_day
-from mulin.core.records.definitions import Case, Definition, Shape, Span, last_day, shifted
+from mulin.core.records.days import to_local_date
+from mulin.core.records.definitions import (
+    Aggregation,
+    IndicatorDefinition,
+    MonthRange,
+    Observation,
+    last_day_of_month,
+    shift_month,
+)
 from mulin.core.records.models import Entry, Measured
 from mulin.engines import sample
 
 KIND = JOB = "distances"
 RESIDENTS = "residents"  # kept beside the figures: it tells a place that is too small, or that was split
 VILLAGE = "village"
-TELL = {"month_kept": _("记下了上个月的四个距离"), "month_recounted": _("记录后来改过，上个月的数重数了一遍")}
+ENTRY_TEXTS = {"month_kept": _("记下了上个月的四个距离"), "month_recounted": _("记录后来改过，上个月的数重数了一遍")}
 COLUMNS = [one.attname for one in Measured._meta.fields if one.name not in {"id", "counted_at"}]  # noqa: SLF001
 MOST_MONTHS = 12  # that are made up for after the machine was off
-Cases = list[tuple[Case, int]]  # each with how often it occurs
+Cases = list[tuple[Observation, int]]  # each with how often it occurs
 
 
-def _summed(cases: Cases, shape: Shape) -> dict[str, int | None]:
+def _aggregate_cases(cases: Cases, shape: Aggregation) -> dict[str, int | None]:
     counted = [(case, times) for case, times in cases if case.good is not None]
     noted = [(case, times) for case, times in counted if case.noted]
     found: dict[str, int | None] = {
         "n": sum(times for _case, times in counted),
-        "good": 0 if shape is Shape.MEDIAN else sum(times for case, times in counted if case.good),
+        "good": 0 if shape is Aggregation.MEDIAN else sum(times for case, times in counted if case.good),
         "silent": sum(times for case, times in cases if case.silent),
         "noted": sum(times for _case, times in noted),
         "noted_good": sum(times for case, times in noted if case.good),
         "rushed": sum(times for case, times in counted if case.rushed),
     }
     each = (case for case, times in counted for _turn in range(times))
-    if counted and shape is Shape.MEDIAN:
+    if counted and shape is Aggregation.MEDIAN:
         found["value"] = median_high(case.good or 0 for case in each)
-    elif counted and shape is Shape.ASKED:
+    elif counted and shape is Aggregation.ASKED:
         weights, chosen, unseen = zip(*((one.weight, bool(one.good), one.unseen) for one in each), strict=True)
         share = sample.share(weights, chosen, unseen)
         found["value"] = (share.permille + 5) // 10
@@ -63,37 +70,44 @@ def _summed(cases: Cases, shape: Shape) -> dict[str, int | None]:
     return found
 
 
-def _by_place(cases: Iterable[Case], top: str, estates: dict[str, str]) -> dict[str, Cases]:
+def _group_cases_by_place(cases: Iterable[Observation], top: str, estates: dict[str, str]) -> dict[str, Cases]:
     """Group cases under the sub-district, their community, their kind of estate and their groups."""
     found: dict[str, Cases] = defaultdict(list, {top: []})
     alike: dict[tuple[str, ...], Cases] = defaultdict(list)
     for case, times in Counter(cases).items():
         alike["/".join(case.path.split("/", 3)[:3]).rstrip("/") + "/", *case.groups].append((case, times))
     for (compound, *groups), some in alike.items():
-        home = community_path(compound)
+        home = get_community_path(compound)
         for place in {top, home, estates.get(home) or estates.get(compound) or top, *groups}:
             found[place] += some
     return found
 
 
-def count(month: date, top: str, between: Callable[[int], None] = lambda _done: None) -> list[Measured]:
+def compute_monthly_indicators(
+    month: date, top: str, between: Callable[[int], None] = lambda _done: None
+) -> list[Measured]:
     """Return a month's indicator rows, unsaved, from the current records; `between` receives the progress."""
     estates = dict(Place.objects.exclude(estate="").values_list("path", "estate"))
     estates |= dict.fromkeys(Place.objects.filter(kind=Kind.VILLAGE).values_list("path", flat=True), VILLAGE)
-    whole = Span(month, last_day(month))
-    living = _by_place(taking_part.residents(whole), top, {})
+    whole = MonthRange(month, last_day_of_month(month))
+    living = _group_cases_by_place(taking_part.count_residents_by_compound(whole), top, {})
     rows = [
         Measured(month=month, key=RESIDENTS, place=place, first=month, last=whole.last, n=sum(dict(cases).values()))
         for place, cases in living.items()
     ]
-    for done, one in enumerate(definitions.holding(month), 1):
-        span = Span(shifted(month, 1 - one.months), whole.last, memo=whole.memo)
+    for done, one in enumerate(definitions.list_indicators_in_force(month), 1):
+        span = MonthRange(shift_month(month, 1 - one.months), whole.last, memo=whole.memo)
         if about := one.about(span) if one.about else ("", span.first, span.last):
             same = dict(zip(("number", "first", "last"), about, strict=True))
-            places = _by_place(one.count(span), top, {} if one.shape is Shape.ASKED else estates)
+            places = _group_cases_by_place(one.count(span), top, {} if one.shape is Aggregation.ASKED else estates)
             rows += [
                 Measured(
-                    month=month, key=one.key, version=one.version, place=place, **same, **_summed(cases, one.shape)
+                    month=month,
+                    key=one.key,
+                    version=one.version,
+                    place=place,
+                    **same,
+                    **_aggregate_cases(cases, one.shape),
                 )
                 for place, cases in places.items()
             ]
@@ -101,99 +115,105 @@ def count(month: date, top: str, between: Callable[[int], None] = lambda _done: 
     return rows
 
 
-def _digest(rows: Iterable[Measured]) -> str:
+def _compute_digest(rows: Iterable[Measured]) -> str:
     lines = sorted([str(getattr(row, name)) for name in COLUMNS] for row in rows)
     return hashlib.sha256(canon.write(lines).encode()).hexdigest()
 
 
-def _write(rows: Sequence[Measured], top: str, turn: int, now: datetime) -> None:
+def _store_indicator_rows(rows: Sequence[Measured], top: str, turn: int, now: datetime) -> None:
     month = rows[0].month
-    with acts_of(top, kind=KIND, title="四个距离，每月的数", by=SYSTEM, now=now) as acts:
+    with write_place_entries(top, kind=KIND, title="四个距离，每月的数", by=SYSTEM, now=now) as acts:
         if Measured.objects.filter(month=month, turn=turn).exists():  # another worker was faster
             return
         for row in rows:
             row.turn, row.counted_at = turn, now
         Measured.objects.bulk_create(rows)
-        acts.add_entry("month_recounted" if turn else "month_kept", month=str(month), turn=turn, digest=_digest(rows))
+        acts.add_entry(
+            "month_recounted" if turn else "month_kept", month=str(month), turn=turn, digest=_compute_digest(rows)
+        )
 
 
-def latest(today: date) -> date | None:
+def find_latest_stored_month(today: date) -> date | None:
     """Return the latest past month with stored indicators, or None."""
-    found: date | None = Measured.objects.filter(month__lt=shifted(today, 0)).aggregate(last=Max("month"))["last"]
+    found: date | None = Measured.objects.filter(month__lt=shift_month(today, 0)).aggregate(last=Max("month"))["last"]
     return found
 
 
-def _figures(rows: Iterable[Measured]) -> dict[str, dict[str, tuple[int, int, int | None]]]:
+def _index_visible_values(rows: Iterable[Measured]) -> dict[str, dict[str, tuple[int, int, int | None]]]:
     """Return the values that readers see, by indicator and place, taking the latest recount of each."""
     found = {}
     for (key, _turn), some in groupby(
         sorted(rows, key=lambda row: (row.key, row.turn)), lambda row: (row.key, row.turn)
     ):
         found[key] = {row.place: (row.good, row.n, row.value) for row in some if row.n}
-    unlike = {RESIDENTS, *(one.key for one in definitions.holding(date.max) if not one.recounted)}
+    unlike = {RESIDENTS, *(one.key for one in definitions.list_indicators_in_force(date.max) if not one.recounted)}
     return {key: cells for key, cells in found.items() if key not in unlike}
 
 
-def _erased_since(at: datetime) -> bool:
+def _has_erasure_since(at: datetime) -> bool:
     return Entry.objects.filter(verb="rights.erased", at__gt=at).exists()
 
 
-def keep(*, now: datetime, between: Callable[[int], None] = lambda _done: None) -> None:
+def store_monthly_indicators(*, now: datetime, between: Callable[[int], None] = lambda _done: None) -> None:
     """Store the indicators of every ended month not yet stored; if there is none, recount the last month."""
-    top, wanted, last = street(), shifted(local_day(now), -1), latest(local_day(now))
-    if top is None or not Entry.objects.filter(at__lt=Span(wanted, last_day(wanted)).end).exists():
+    top, wanted, last = (
+        find_subdistrict(),
+        shift_month(to_local_date(now), -1),
+        find_latest_stored_month(to_local_date(now)),
+    )
+    if top is None or not Entry.objects.filter(at__lt=MonthRange(wanted, last_day_of_month(wanted)).end).exists():
         return
     if last != wanted:
-        for month in (shifted(wanted, -back) for back in reversed(range(MOST_MONTHS if last else 1))):
+        for month in (shift_month(wanted, -back) for back in reversed(range(MOST_MONTHS if last else 1))):
             if last is None or month > last:
-                _write(count(month, top.path, between), top.path, 0, now)
+                _store_indicator_rows(compute_monthly_indicators(month, top.path, between), top.path, 0, now)
         return
     kept = list(Measured.objects.filter(month=wanted).order_by("turn"))
-    before, counted = _figures(kept), count(wanted, top.path, between)
+    before, counted = _index_visible_values(kept), compute_monthly_indicators(wanted, top.path, between)
     versions = {(row.key, row.version) for row in kept}
-    changed = {key for key, cells in _figures(counted).items() if before.get(key, cells) != cells}
+    changed = {key for key, cells in _index_visible_values(counted).items() if before.get(key, cells) != cells}
     if rows := [row for row in counted if row.key in changed and (row.key, row.version) in versions]:
-        erased = _erased_since(kept[0].counted_at)
+        erased = _has_erasure_since(kept[0].counted_at)
         for row in rows:
             row.erased = erased
-        _write(rows, top.path, kept[-1].turn + 1, now)
+        _store_indicator_rows(rows, top.path, kept[-1].turn + 1, now)
 
 
-def _run(work: Work) -> None:
+def _run_indicator_job(work: JobRun) -> None:
     """Run the nightly indicator job without locks; each step renews the lease and lets the worker stop."""
-    size = len(definitions.holding(local_day(work.now())))
+    size = len(definitions.list_indicators_in_force(to_local_date(work.now())))
 
     def between(done: int) -> None:
         with work.step(done=done, size=size):
             pass
 
-    keep(now=work.now(), between=between)
+    store_monthly_indicators(now=work.now(), between=between)
 
 
-def _sealed() -> Iterator[int | Finding]:
+def _verify_stored_digests() -> Iterator[int | Finding]:
     """Verify that the stored indicator rows match their digests in the register."""
-    said = map(json.loads, Entry.objects.filter(verb__in=TELL).values_list("payload", flat=True))
+    said = map(json.loads, Entry.objects.filter(verb__in=ENTRY_TEXTS).values_list("payload", flat=True))
     digests = {(one["month"], one["turn"]): one["digest"] for one in said}
     rows = Measured.objects.order_by("month", "turn").iterator()
     for (month, turn), some in groupby(rows, lambda row: (str(row.month), row.turn)):
         listed = list(some)
-        if digests.pop((month, turn), "") != _digest(listed):
+        if digests.pop((month, turn), "") != _compute_digest(listed):
             yield Finding(month[:7], f"{month[:7]} 记下的四个距离和台账对不上")
         yield len(listed)
     for month, _turn in digests:
         yield Finding(month[:7], f"{month[:7]} 记下的四个距离不见了")
 
 
-def changes(now: datetime) -> Iterator[Finding]:
+def list_recount_differences(now: datetime) -> Iterator[Finding]:
     """Yield last month's stored indicators that a recount changes; corrected records make this normal."""
-    top, month = street(), latest(local_day(now))
+    top, month = find_subdistrict(), find_latest_stored_month(to_local_date(now))
     if top is None or month is None:
         return
     kept = list(Measured.objects.filter(month=month, turn=0))
-    titles: dict[str, Definition] = {one.key: one for one in definitions.holding(month)}
-    why = "那以后有人依法删除了自己的信息，或者记录改过" if _erased_since(kept[0].counted_at) else "那以后记录改过"
-    counted = _figures(count(month, top.path))
-    for key, was in _figures(kept).items():
+    titles: dict[str, IndicatorDefinition] = {one.key: one for one in definitions.list_indicators_in_force(month)}
+    why = "那以后有人依法删除了自己的信息，或者记录改过" if _has_erasure_since(kept[0].counted_at) else "那以后记录改过"
+    counted = _index_visible_values(compute_monthly_indicators(month, top.path))
+    for key, was in _index_visible_values(kept).items():
         for place in sorted({*was, *counted[key]} if key in counted else ()):
             pair = [cells.get(place, (0, 0, None)) for cells in (was, counted[key])]
             if pair[0] != pair[1]:
@@ -201,8 +221,8 @@ def changes(now: datetime) -> Iterator[Finding]:
                 yield Finding(f"{month:%Y-%m} {place}", f"{titles[key].title}：记下的是 {then}，重数是 {since}；{why}")
 
 
-def register() -> None:
+def register_indicator_job() -> None:
     """Register the nightly indicator job, its integrity check and its register entry texts."""
-    jobs.register(JOB, _run, title=_("每夜数四个距离"))
-    checks.register(checks.Check("四个距离", Measured.objects.count, _sealed))
-    entry_text.register((KIND,), lambda line: (str(TELL[line.verb]), ""))
+    jobs.register(JOB, _run_indicator_job, title=_("每夜数四个距离"))
+    checks.register(checks.Check("四个距离", Measured.objects.count, _verify_stored_digests))
+    entry_text.register((KIND,), lambda line: (str(ENTRY_TEXTS[line.verb]), ""))

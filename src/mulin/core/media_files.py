@@ -10,7 +10,7 @@ from typing import IO
 
 MP4, MP3, OTHER = "mp4", "mp3", "other"
 HEVC, PLAYABLE = {b"hvc1", b"hev1", b"dvh1", b"dvhe"}, {b"avc1", b"avc3"}
-_OTHERS = (
+_OTHER_SIGNATURES = (
     b"\x1aE\xdf\xa3",
     b"\x00\x00\x01\xba",
     b"FLV",
@@ -21,14 +21,14 @@ _OTHERS = (
     b"\xff\xf1",
     b"\xff\xf9",
 )
-_HOLDING = {b"moov", b"trak", b"mdia", b"minf", b"stbl"}
+_CONTAINER_BOXES = {b"moov", b"trak", b"mdia", b"minf", b"stbl"}
 _MOST_BOXES, _DEEPEST = 100_000, 6
 
 
-def container(head: bytes) -> str:
+def detect_container_format(head: bytes) -> str:
     """Return the format of a file's first bytes: MP4 (or QuickTime), MP3, other media, or "" if not media.
 
-    >>> container(b"ID3 and so on"), container(b"%PDF-1.7")
+    >>> detect_container_format(b"ID3 and so on"), detect_container_format(b"%PDF-1.7")
     ('mp3', '')
     """
     if head[4:8] in {b"ftyp", b"moov", b"mdat", b"wide"}:
@@ -36,14 +36,14 @@ def container(head: bytes) -> str:
     if head.startswith(b"ID3") or (len(head) > 1 and head[0] == 0xFF and head[1] & 0xE6 == 0xE2):
         return MP3
     riff = head.startswith(b"RIFF") and head[8:12] in {b"AVI ", b"WAVE"}
-    return OTHER if riff or head.startswith(_OTHERS) else ""
+    return OTHER if riff or head.startswith(_OTHER_SIGNATURES) else ""
 
 
 class Broken(ValueError):  # noqa: N818 - named by what it is
     """Raised when an MP4's boxes are inconsistent: the file is truncated or is no MP4."""
 
 
-def _boxes(file: IO[bytes], start: int, end: int, depth: int = 0) -> Iterator[tuple[bytes, int, int, int]]:
+def _iter_mp4_boxes(file: IO[bytes], start: int, end: int, depth: int = 0) -> Iterator[tuple[bytes, int, int, int]]:
     """Yield the name, start, content start and end of each MP4 box, depth first."""
     for _count in range(_MOST_BOXES):
         if start + 8 > end:
@@ -57,21 +57,21 @@ def _boxes(file: IO[bytes], start: int, end: int, depth: int = 0) -> Iterator[tu
         if not inner <= after <= end or depth > _DEEPEST:
             raise Broken
         yield name, start, inner, after
-        if name in _HOLDING:
-            yield from _boxes(file, inner, after, depth + 1)
+        if name in _CONTAINER_BOXES:
+            yield from _iter_mp4_boxes(file, inner, after, depth + 1)
         start = after
     raise Broken
 
 
 @dataclass(frozen=True)
-class Tracks:
+class Mp4Codecs:
     """The video and audio codecs of an MP4, as four-letter codes."""
 
     film: frozenset[bytes]
     sound: frozenset[bytes]
 
 
-def tracks(file: IO[bytes]) -> Tracks:
+def read_mp4_codecs(file: IO[bytes]) -> Mp4Codecs:
     """Read the video and audio codecs of an MP4 file.
 
     Raises
@@ -81,7 +81,7 @@ def tracks(file: IO[bytes]) -> Tracks:
     """
     found: dict[bytes, set[bytes]] = {b"vide": set(), b"soun": set()}
     kind, indexed = b"", False
-    for name, _start, inner, _after in _boxes(file, 0, file.seek(0, io.SEEK_END)):
+    for name, _start, inner, _after in _iter_mp4_boxes(file, 0, file.seek(0, io.SEEK_END)):
         indexed |= name == b"moov"
         if name in {b"hdlr", b"stsd"}:
             file.seek(inner)
@@ -94,12 +94,12 @@ def tracks(file: IO[bytes]) -> Tracks:
             kind = b""
     if not indexed:
         raise Broken
-    return Tracks(frozenset(found[b"vide"]), frozenset(found[b"soun"]))
+    return Mp4Codecs(frozenset(found[b"vide"]), frozenset(found[b"soun"]))
 
 
-def blank_metadata(file: IO[bytes]) -> None:
+def blank_mp4_metadata(file: IO[bytes]) -> None:
     """Overwrite an MP4's location and device metadata in place, keeping box sizes so that nothing moves."""
-    for name, start, inner, after in _boxes(file, 0, file.seek(0, io.SEEK_END)):
+    for name, start, inner, after in _iter_mp4_boxes(file, 0, file.seek(0, io.SEEK_END)):
         if name in {b"udta", b"meta", b"uuid"}:
             file.seek(start + 4)
             file.write(b"free")
@@ -108,12 +108,12 @@ def blank_metadata(file: IO[bytes]) -> None:
                 file.write(bytes(min(2**20, after - at)))
 
 
-def byte_range(size: int, header: str) -> range | None:
+def parse_range_header(size: int, header: str) -> range | None:
     """Return the bytes a Range header requests: empty if beyond the end, None if the header is to be ignored.
 
-    >>> byte_range(100, "bytes=10-19"), byte_range(100, "bytes=90-"), byte_range(100, "bytes=-5")
+    >>> parse_range_header(100, "bytes=10-19"), parse_range_header(100, "bytes=90-"), parse_range_header(100, "bytes=-5")
     (range(10, 20), range(90, 100), range(95, 100))
-    >>> len(byte_range(100, "bytes=100-")), byte_range(100, "bytes=9-3"), byte_range(100, "lines=1-2")
+    >>> len(parse_range_header(100, "bytes=100-")), parse_range_header(100, "bytes=9-3"), parse_range_header(100, "lines=1-2")
     (0, None, None)
     """
     found = re.fullmatch(r"bytes=([0-9]{0,18})-([0-9]{0,18})", header.strip())

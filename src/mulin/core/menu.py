@@ -15,7 +15,7 @@ from mulin.core.gate import Viewer
 from mulin.core.registry import Registry
 
 
-class Group(StrEnum):
+class MenuGroup(StrEnum):
     """The position of a menu entry: a sidebar group, the top bar, a phone's bottom bar or the task page."""
 
     WORKBENCH = "workbench"
@@ -31,7 +31,7 @@ class Group(StrEnum):
 
 
 @dataclass(frozen=True)
-class Entry:
+class MenuEntry:
     """One link of the staff menu, shown only to viewers who may open its page.
 
     Attributes
@@ -59,7 +59,7 @@ class Entry:
 
     url_name: str
     title: str | Promise
-    group: Group
+    group: MenuGroup
     order: int
     verbs: tuple[str, ...] = ()
     when: Callable[[Viewer], bool] | None = None
@@ -70,15 +70,15 @@ class Entry:
     query: str = ""
 
 
-_ENTRIES: Registry[tuple[Group, str], Entry] = Registry()
+_ENTRIES: Registry[tuple[MenuGroup, str], MenuEntry] = Registry()
 
 
-def register(*added: Entry) -> None:
+def register(*added: MenuEntry) -> None:
     """Register menu entries; one with the same group and URL name replaces the earlier one."""
     for entry in added:
         _ENTRIES.add((entry.group, entry.url_name), entry)
 
 
-def entries() -> list[Entry]:
+def list_menu_entries() -> list[MenuEntry]:
     """Return every registered menu entry, sorted by `order`."""
     return sorted(_ENTRIES.values(), key=lambda entry: entry.order)

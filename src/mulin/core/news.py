@@ -45,7 +45,7 @@ NUMBERS = "零一两三四五六七八九十"
 
 
 @dataclass(frozen=True)
-class Span:
+class NewsPeriod:
     """The place path and the period (after `since`, up to `until`) that stories should cover.
 
     `past` means the period is reported long afterwards: facts known only of the present, such as how
@@ -59,7 +59,7 @@ class Span:
 
 
 @dataclass(frozen=True)
-class Table:
+class StoryTable:
     """A table in a story: headings with their relative widths, rows, and whether each row went well."""
 
     heads: tuple[tuple[str, int], ...]
@@ -68,7 +68,7 @@ class Table:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Piece:
+class Story:
     """A newspaper story as its app offers it.
 
     `key` identifies the story when it is offered again. A text that begins with `# ` is a heading.
@@ -89,30 +89,30 @@ class Piece:
     number: str = ""
     link: str = ""
     photo: str = ""
-    table: Table | None = None
+    table: StoryTable | None = None
     state: str = ""
     about: tuple[str, ...] = ()
 
 
-Said = TypeVar("Said", str, tuple[str, str])
-Teller = Callable[[Span], Iterable[Piece]]
-_tellers: Registry[str, Teller] = Registry()
+Wording = TypeVar("Said", str, tuple[str, str])
+StorySource = Callable[[NewsPeriod], Iterable[Story]]
+_story_sources: Registry[str, StorySource] = Registry()
 
 
-def register(name: str, teller: Teller) -> None:
+def register(name: str, teller: StorySource) -> None:
     """Register an app's source of newspaper stories, in `AppConfig.ready`."""
-    _tellers.add(name, teller)
+    _story_sources.add(name, teller)
 
 
-def gather(span: Span) -> list[Piece]:
+def collect_stories(span: NewsPeriod) -> list[Story]:
     """Return the stories of every app for a period, in the order of the apps' names."""
     with translation.override("zh-hans"):  # the paper is printed in Chinese, whoever makes it up
-        pieces = [piece for name in sorted(_tellers) for piece in _tellers[name](span)]
+        pieces = [piece for name in sorted(_story_sources) for piece in _story_sources[name](span)]
     states = {piece.number: piece.state for piece in pieces if piece.state}
-    return [piece if piece.state else _with_states(piece, states) for piece in pieces]
+    return [piece if piece.state else _append_matter_states(piece, states) for piece in pieces]
 
 
-def _with_states(piece: Piece, states: dict[str, str]) -> Piece:
+def _append_matter_states(piece: Story, states: dict[str, str]) -> Story:
     """Append to a story the current status of the matters it mentions, which may have changed since."""
     named = " ".join((*piece.text, *piece.about))
     found = [number for number in states if number in named]
@@ -120,49 +120,51 @@ def _with_states(piece: Piece, states: dict[str, str]) -> Piece:
     return replace(piece, text=(*piece.text, *told))
 
 
-def way(key: str, *ways: Said) -> Said:
+def choose_wording(key: str, *ways: Wording) -> Wording:
     """Choose one of several equivalent wordings; the same key always gives the same one.
 
-    >>> {way(str(number), "办好了", "办完了") for number in range(9)} == {"办好了", "办完了"}
+    >>> {choose_wording(str(number), "办好了", "办完了") for number in range(9)} == {"办好了", "办完了"}
     True
     """
     return ways[zlib.crc32(key.encode()) % len(ways)]
 
 
-def day(on: date, seen_from: date | None = None) -> str:
+def format_chinese_date(on: date, seen_from: date | None = None) -> str:
     """Format a date in Chinese, with the year if it differs from that of `seen_from`.
 
-    >>> day(date(2026, 10, 9)), day(date(2027, 1, 9), date(2026, 12, 22))
+    >>> format_chinese_date(date(2026, 10, 9)), format_chinese_date(date(2027, 1, 9), date(2026, 12, 22))
     ('10月9日', '2027年1月9日')
     """
     year = f"{on.year}年" if seen_from is not None and on.year != seen_from.year else ""
     return f"{year}{on.month}月{on.day}日"
 
 
-def few(count: int) -> str:
+def format_chinese_count(count: int) -> str:
     """Format a count up to ten as the Chinese numeral used before a measure word, and others in digits.
 
-    >>> few(2), few(12)
+    >>> format_chinese_count(2), format_chinese_count(12)
     ('两', '12')
     """
     return NUMBERS[count] if 0 <= count < len(NUMBERS) else str(count)
 
 
-def moment(at: datetime) -> str:
+def format_chinese_datetime(at: datetime) -> str:
     """Format a local datetime as spoken Chinese, with weekday and part of the day.
 
-    >>> moment(datetime(2026, 10, 9, 19, 30)), moment(datetime(2026, 10, 10, 9, 0))
+    >>> format_chinese_datetime(datetime(2026, 10, 9, 19, 30)), format_chinese_datetime(datetime(2026, 10, 10, 9, 0))
     ('10月9日（星期五）晚上7点半', '10月10日（星期六）上午9点')
     """
     part = "上午" if at.hour < 12 else "下午" if at.hour < 18 else "晚上"
     minutes = {0: "", 30: "半"}.get(at.minute, f"{at.minute:02}分")
-    return f"{day(at.date())}（星期{'一二三四五六日'[at.weekday()]}）{part}{at.hour % 12 or 12}点{minutes}"
+    return (
+        f"{format_chinese_date(at.date())}（星期{'一二三四五六日'[at.weekday()]}）{part}{at.hour % 12 or 12}点{minutes}"
+    )
 
 
-def sentence(text: str) -> str:
+def ensure_full_stop(text: str) -> str:
     """Add a Chinese full stop unless the text is empty or already ends a sentence.
 
-    >>> sentence("修好了"), sentence("修好了。"), sentence("“修好了。”")
+    >>> ensure_full_stop("修好了"), ensure_full_stop("修好了。"), ensure_full_stop("“修好了。”")
     ('修好了。', '修好了。', '“修好了。”')
     """
     text = text.strip()
@@ -173,6 +175,6 @@ def sentence(text: str) -> str:
     )
 
 
-def section_title(name: str) -> str:
+def translate_section_title(name: str) -> str:
     """Return a newspaper section's name in the visitor's language."""
     return str(SECTION_TITLES.get(name, name))

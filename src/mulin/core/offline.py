@@ -22,7 +22,7 @@ from django.urls import reverse
 
 from mulin import __version__
 
-FRAME = (
+SHARED_ASSETS = (
     "css/mulin.css",
     "css/components.css",
     "css/panels.css",
@@ -40,7 +40,7 @@ FRAME = (
 
 
 @dataclass(frozen=True)
-class Shell:
+class OfflineShell:
     """The parts of an offline page that a device caches: its shell's URL, static files and templates.
 
     `pages` is the regular expression that the paths of the pages match.
@@ -54,26 +54,26 @@ class Shell:
 
 
 @lru_cache(maxsize=8)
-def _version(shell: Shell) -> str:
+def _compute_cache_version(shell: OfflineShell) -> str:
     """Return a hash of all cached assets, so that any change replaces the device's old cache."""
     kept = hashlib.sha256(__version__.encode())
-    for name in (*FRAME, *shell.files):
+    for name in (*SHARED_ASSETS, *shell.files):
         kept.update(Path(cast("str", finders.find(name))).read_bytes())
     for name in ("frame/worker.js", *shell.templates):
         kept.update(cast("Any", get_template(name)).template.source.encode())
     return kept.hexdigest()[:16]
 
 
-def worker(request: HttpRequest, shell: Shell) -> HttpResponse:
+def serve_service_worker(request: HttpRequest, shell: OfflineShell) -> HttpResponse:
     """Return the service worker script of an offline shell; its URL limits it to the pages below."""
     if settings.DEBUG:
-        _version.cache_clear()
+        _compute_cache_version.cache_clear()
     context = {
         "name": shell.name,
-        "version": _version(shell),
+        "version": _compute_cache_version(shell),
         "pages": json.dumps(shell.pages),
         "shell": json.dumps(reverse(shell.address)),
-        "files": json.dumps([static(name) for name in (*FRAME, *shell.files)]),
+        "files": json.dumps([static(name) for name in (*SHARED_ASSETS, *shell.files)]),
     }
     answer = render(request, "frame/worker.js", context, content_type="text/javascript; charset=utf-8")
     answer["Cache-Control"] = "no-cache"

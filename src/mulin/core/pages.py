@@ -1,4 +1,4 @@
-"""The `page` decorator, by which every view declares who may open it; a URL without it fails a test.
+"""The `declare_page_access` decorator, by which every view declares who may open it; a URL without it fails a test.
 
 A page that a visitor may not see answers 404; an anonymous visitor is sent to the sign-in page first.
 """
@@ -19,7 +19,7 @@ from django.db import DataError
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseNotAllowed
 from django.urls import resolve
 
-from mulin.core.gate import PASSER_BY, Viewer
+from mulin.core.gate import ANONYMOUS, Viewer
 
 View = Callable[..., HttpResponse]
 
@@ -35,7 +35,7 @@ class SignedOut(Http404):
 
 
 @dataclass(frozen=True)
-class Admission:
+class PageAccess:
     """Who may open a page: everybody, any signed-in user, a unit's staff, or holders of a permission."""
 
     everybody: bool = False
@@ -58,7 +58,7 @@ class Admission:
 
 
 @contextmanager
-def _refusing_nul(request: HttpRequest) -> Iterator[None]:
+def _nul_as_bad_request(request: HttpRequest) -> Iterator[None]:
     """Answer 400 rather than 500 when PostgreSQL rejects a NUL that a view passed on from the request."""
     try:
         yield
@@ -68,7 +68,7 @@ def _refusing_nul(request: HttpRequest) -> Iterator[None]:
         raise
 
 
-def page(
+def declare_page_access(
     *,
     everybody: bool = False,
     signed_in: bool = False,
@@ -85,7 +85,7 @@ def page(
     a key says what may be done. As cookies are ignored, no CSRF token is needed.
     """
     methods = (("GET", "HEAD") if get else ()) + (("POST",) if post else ())
-    admission = Admission(
+    admission = PageAccess(
         everybody=everybody,
         signed_in=signed_in,
         unit=unit,
@@ -103,14 +103,14 @@ def page(
             if any("\x00" in value for value in kwargs.values() if isinstance(value, str)):
                 raise Http404  # a sign no number has, and at which PostgreSQL stops
             if program:
-                request.viewer = PASSER_BY
+                request.viewer = ANONYMOUS
             viewer = request.viewer
             if not admission.admits(viewer):
                 if not viewer.ref and request.method in {"GET", "HEAD"}:
                     return redirect_to_login(request.get_full_path(), settings.LOGIN_URL)
                 raise Http404 if viewer.ref else SignedOut
             known = bool(viewer.ref or viewer.slips)  # asked before the view, which may change who is signed in
-            with _refusing_nul(request):
+            with _nul_as_bad_request(request):
                 response = view(request, *args, **kwargs)
             if known:  # the computer may be shared: the key Back shows nothing after signing out
                 response.headers.setdefault("Cache-Control", "private, no-store")
@@ -135,7 +135,7 @@ def allow_large_file(megabytes: int, refuse: Callable[[Request], HttpResponse]) 
     return wrap
 
 
-def opens(path: str, viewer: Viewer) -> bool:
+def may_open_url(path: str, viewer: Viewer) -> bool:
     """Return whether the viewer may open the page at a local URL, so that links to forbidden pages can be hidden."""
-    admission: Admission = vars(resolve(urlsplit(path).path).func)["admission"]
+    admission: PageAccess = vars(resolve(urlsplit(path).path).func)["admission"]
     return admission.admits(viewer)

@@ -6,12 +6,12 @@ from collections.abc import Callable, Sequence
 
 from django.http import HttpResponse
 
-from mulin.core.exports import Disclosure, as_download
+from mulin.core.exports import Disclosure, mark_as_download
 from mulin.core.registry import DeprecatedList, Registry
 from mulin.engines import typeset
 from mulin.engines.typeset.press import Name
 
-_dressers: Registry[object, Callable[[str], typeset.Look | None]] = Registry()
+_theme_providers: Registry[object, Callable[[str], typeset.Look | None]] = Registry()
 _large_print_checks: Registry[str, Callable[[int], bool]] = Registry()
 
 
@@ -23,28 +23,30 @@ def register_large_print_check(name: str, check: Callable[[int], bool]) -> None:
 sees_badly = DeprecatedList(register_large_print_check)
 
 
-def in_large(person: int | None) -> bool:
+def needs_large_print(person: int | None) -> bool:
     """Return whether letters to the person with this primary key are set in large print."""
     return person is not None and any(knows(person) for knows in _large_print_checks.values())
 
 
 def register_theme_provider(dresser: Callable[[str], typeset.Look | None]) -> None:
     """Register a function that returns the print theme of the community at a place path."""
-    _dressers.add(dresser, dresser)
+    _theme_providers.add(dresser, dresser)
 
 
-def look_of(path: str) -> typeset.Look | None:
+def find_print_theme(path: str) -> typeset.Look | None:
     """Return the colours and logo for paper from a place, or None for Mulin's own."""
-    return next((found for dresser in _dressers.values() if path and (found := dresser(path))), None)
+    return next((found for dresser in _theme_providers.values() if path and (found := dresser(path))), None)
 
 
-def local_sheet(kind: Name, data: typeset.Piece | Sequence[typeset.Piece], place_path: str) -> typeset.Sheet:
+def typeset_with_local_theme(
+    kind: Name, data: typeset.Piece | Sequence[typeset.Piece], place_path: str
+) -> typeset.Sheet:
     """Typeset a sheet in the theme of the place's community, if it has chosen one."""
-    look = look_of(place_path)
+    look = find_print_theme(place_path)
     return typeset.sheet(kind, data, look=look) if look else typeset.sheet(kind, data)
 
 
-def as_pdf(
+def render_pdf_response(
     kind: Name, data: typeset.Piece | Sequence[typeset.Piece], *, file: str, discloses: Disclosure, place_path: str = ""
 ) -> HttpResponse:
     """Return an uncached PDF response, typeset in the theme of the place's community.
@@ -52,14 +54,14 @@ def as_pdf(
     Without a Chinese font the answer is a 503; the printable HTML page still works.
     """
     try:
-        sheet = local_sheet(kind, data, place_path)
+        sheet = typeset_with_local_theme(kind, data, place_path)
     except typeset.NoFont as reason:
-        return not_printed(reason)
+        return build_pdf_unavailable_response(reason)
     response = HttpResponse(sheet.pdf, content_type="application/pdf")
     response["Cache-Control"] = "no-store"
-    return as_download(response, f"{file}.pdf", discloses=discloses, inline=True)
+    return mark_as_download(response, f"{file}.pdf", discloses=discloses, inline=True)
 
 
-def not_printed(reason: Exception) -> HttpResponse:
+def build_pdf_unavailable_response(reason: Exception) -> HttpResponse:
     """Return a plain-text 503 response that says why this machine cannot render the file."""
     return HttpResponse(f"{reason}\n", status=503, content_type="text/plain; charset=utf-8")

@@ -1,7 +1,7 @@
 """Participatory budget results (先办哪几样) from `engines.budget`, worded alike for meetings and surveys.
 
 Apps that publish such results add a source with `register`; others find them by register number
-with `published`.
+with `list_budget_results`.
 """
 
 from __future__ import annotations
@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from mulin.core.costs import said
+from mulin.core.costs import format_amount
 from mulin.core.gate import Viewer
-from mulin.core.language import in_english
+from mulin.core.language import is_english_active
 from mulin.core.registry import Registry
 from mulin.engines import typeset
 from mulin.engines.budget import Line, Outcome, State
@@ -23,7 +23,7 @@ HIDDEN = -1  # in place of a figure that would tell about a few people
 
 
 @dataclass(frozen=True)
-class Row:
+class BudgetOptionRow:
     """One option of a budget result; `ticks` (votes) is None if hidden, and `why` says what the option lacked."""
 
     number: int
@@ -53,17 +53,17 @@ class Row:
 
 
 @dataclass(frozen=True)
-class Priorities:
+class BudgetResult:
     """A participatory budget result for display: its options and notes about the whole."""
 
     title: str
-    rows: list[Row]
+    rows: list[BudgetOptionRow]
     notes: list[str]
 
     @property
     def summary(self) -> str:
         """Return the result's notes as one paragraph."""
-        return _joined(self.notes)
+        return _join_sentences(self.notes)
 
     def blocks(self) -> list[typeset.Block]:
         """Return the result as typesetting blocks for a PDF."""
@@ -75,29 +75,29 @@ class Priorities:
         return [typeset.Table(columns, rows), typeset.Paragraph(self.summary)]
 
 
-def _joined(sentences: Sequence[str]) -> str:
-    return (" " if in_english() else "").join(sentences)
+def _join_sentences(sentences: Sequence[str]) -> str:
+    return (" " if is_english_active() else "").join(sentences)
 
 
-def _why(line: Line, unit: str) -> str:
+def _describe_shortfall(line: Line, unit: str) -> str:
     parts = []
     if line.ticks_missing > 0:
         more = ngettext("再多 %(n)s 个勾就排上了。", "再多 %(n)s 个勾就排上了。", line.ticks_missing)
         parts.append(more % {"n": line.ticks_missing})
     if line.shares_missing > 0:
-        short = said(-(-line.shares_missing // 100) * 100, unit)
+        short = format_amount(-(-line.shares_missing // 100) * 100, unit)
         parts.append(_("勾它的人剩下的份额合起来，差 %(amount)s。") % {"amount": short})
     elif line.shares_missing == HIDDEN:
         parts.append(_("勾它的人剩下的份额合起来不够。"))
     if line.money_missing:
-        parts.append(_("要用剩下的办，还差 %(amount)s。") % {"amount": said(line.money_missing, unit)})
+        parts.append(_("要用剩下的办，还差 %(amount)s。") % {"amount": format_amount(line.money_missing, unit)})
     elif line.shares_missing and line.ticks:
         parts.append(_("没分掉的还够办这一样。"))
-    return _joined(parts)
+    return _join_sentences(parts)
 
 
-def _notes(outcome: Outcome, names: Sequence[str], unit: str) -> list[str]:
-    sums = {name: said(getattr(outcome, name), unit) for name in ("money", "spent", "left")}
+def _describe_budget_outcome(outcome: Outcome, names: Sequence[str], unit: str) -> list[str]:
+    sums = {name: format_amount(getattr(outcome, name), unit) for name in ("money", "spent", "left")}
     notes = [_("一共 %(money)s，排上的要 %(spent)s，剩 %(left)s。") % sums]
     for tie in outcome.ties:
         level = {"names": _("、").join(_("“%(option)s”") % {"option": names[int(key) - 1]} for key in tie)}
@@ -112,31 +112,31 @@ def _notes(outcome: Outcome, names: Sequence[str], unit: str) -> list[str]:
     return notes
 
 
-def worded(title: str, names: Sequence[str], outcome: Outcome, unit: str = "") -> Priorities:
+def build_budget_result(title: str, names: Sequence[str], outcome: Outcome, unit: str = "") -> BudgetResult:
     """Put a budget outcome into words; its keys index `names` from 1, and its amounts are in hundredths."""
     rows = [
-        Row(
+        BudgetOptionRow(
             int(line.key),
             names[int(line.key) - 1],
-            said(line.cost, unit),
+            format_amount(line.cost, unit),
             None if line.ticks == HIDDEN else line.ticks,
             line.state,
-            _why(line, unit),
+            _describe_shortfall(line, unit),
         )
         for line in outcome.lines
     ]
-    return Priorities(title, rows, _notes(outcome, names, unit))
+    return BudgetResult(title, rows, _describe_budget_outcome(outcome, names, unit))
 
 
-Source = Callable[[str, Viewer], list[Priorities]]
-_sources: Registry[str, Source] = Registry()
+BudgetResultSource = Callable[[str, Viewer], list[BudgetResult]]
+_sources: Registry[str, BudgetResultSource] = Registry()
 
 
-def register(name: str, source: Source) -> None:
+def register(name: str, source: BudgetResultSource) -> None:
     """Register a function that returns the final budget results under a register number, as a viewer may see them."""
     _sources.add(name, source)
 
 
-def published(number: str, viewer: Viewer) -> list[Priorities]:
+def list_budget_results(number: str, viewer: Viewer) -> list[BudgetResult]:
     """Return every final budget result under a register number that the viewer may read."""
     return [one for source in _sources.values() for one in source(number, viewer)]

@@ -17,16 +17,16 @@ _handlers: Registry[type[Any], tuple[Callable[[Any], None], ...]] = Registry()
 
 def subscribe(kind: type[Event], handler: Callable[[Event], None]) -> None:
     """Subscribe a handler to an event class; subscribing the same handler again changes nothing."""
-    if handler not in handlers(kind):
-        _handlers.add(kind, (*handlers(kind), handler))
+    if handler not in list_event_handlers(kind):
+        _handlers.add(kind, (*list_event_handlers(kind), handler))
 
 
-def handlers(kind: type[Any]) -> tuple[Callable[[Any], None], ...]:
+def list_event_handlers(kind: type[Any]) -> tuple[Callable[[Any], None], ...]:
     """Return the handlers subscribed to an event class."""
     return _handlers.get(kind, ())
 
 
-def publish(event: object) -> None:
+def publish_event(event: object) -> None:
     """Call every handler of the event at once, in the current transaction."""
-    for handler in handlers(type(event)):
+    for handler in list_event_handlers(type(event)):
         handler(event)

@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core import sound_lengths
 from mulin.core.records import attachments, sound
 
-GIVEN_BACK = 2 * 2**20  # bytes; a larger recording was chosen as a file, and can be chosen again
+MAX_REDISPLAYED_BYTES = 2 * 2**20  # bytes; a larger recording was chosen as a file, and can be chosen again
 
 
 class RecordingInput(forms.FileInput):
@@ -36,11 +36,11 @@ class RecordingInput(forms.FileInput):
     def get_context(self, name: str, value: Any, attrs: dict[str, Any] | None) -> dict[str, Any]:
         """Add the time limit and the carried-over recording to the widget's context."""
         context = super().get_context(name, value, {"accept": "audio/*", "data-kept": True, **(attrs or {})})
-        kept = base64.b64encode(self.kept).decode() if len(self.kept) <= GIVEN_BACK else ""
+        kept = base64.b64encode(self.kept).decode() if len(self.kept) <= MAX_REDISPLAYED_BYTES else ""
         context["widget"] |= {
-            "seconds": sound.SECONDS,
+            "seconds": sound.MAX_SECONDS,
             "kept": kept,
-            "kept_type": kept and sound_lengths.find_type(self.kept),
+            "kept_type": kept and sound_lengths.detect_audio_type(self.kept),
         }
         return context
 
@@ -55,19 +55,19 @@ class RecordingField(forms.FileField):
         kwargs.setdefault("help_text", _("最长 60 秒。只有您和社区工作人员听得到，不公开。"))
         super().__init__(required=False, **kwargs)
 
-    def clean(self, data: Any, initial: Any = None) -> sound.Sound | None:  # noqa: ARG002
+    def clean(self, data: Any, initial: Any = None) -> sound.ValidatedRecording | None:  # noqa: ARG002
         """Return the checked recording; reject a file that is too long, silent or not audio."""
         if data is None:
             return None
         try:
-            checked = sound.check(data)
+            checked = sound.validate_recording(data)
         except sound.BadSound as bad:
             raise forms.ValidationError(str(bad), code="sound") from bad
         self.widget.kept = checked.data
         return checked
 
 
-class WordsOrRecording(forms.Textarea):
+class TextareaBesideRecording(forms.Textarea):
     """A textarea without the `required` attribute, because a recording may replace the text."""
 
     def use_required_attribute(self, initial: Any) -> bool:  # noqa: ARG002
@@ -75,7 +75,7 @@ class WordsOrRecording(forms.Textarea):
         return False
 
 
-def excuse_words(form: forms.BaseForm, field: str) -> None:
+def make_text_optional_if_recorded(form: forms.BaseForm, field: str) -> None:
     """Make a required text field optional if the form was submitted with a recording."""
     if form.is_bound and form["recording"].data is not None:
         form.fields[field].required = False

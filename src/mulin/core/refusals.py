@@ -18,7 +18,7 @@ class Changed(Refusal):
     """Raised when another user changed the row after the form was opened; the input is not applied."""
 
 
-def need(condition: object, why: str | Promise) -> None:
+def require(condition: object, why: str | Promise) -> None:
     """Raise a `Refusal` with the message `why` unless the condition holds.
 
     Rules run for every entry of a thread, so `why` is best a lazy text, translated only when raised.
@@ -27,7 +27,7 @@ def need(condition: object, why: str | Promise) -> None:
         raise Refusal(str(why))
 
 
-def at_most(text: str, most: int) -> str:
+def require_max_length(text: str, most: int) -> str:
     """Return the text, or raise a `Refusal` if it has more than `most` characters."""
     if len(text) > most:
         raise Refusal(_("最多 %(most)s 个字，现在有 %(now)s 个。") % {"most": most, "now": len(text)})
@@ -35,8 +35,8 @@ def at_most(text: str, most: int) -> str:
 
 
 @dataclass
-class Attempt:
-    """The result of an `attempt` block: the refusal that ended it, if any."""
+class CaughtRefusal:
+    """The result of an `catch_refusal` block: the refusal that ended it, if any."""
 
     refusal: Refusal | None = None
 
@@ -47,9 +47,9 @@ class Attempt:
 
 
 @contextmanager
-def attempt() -> Iterator[Attempt]:
+def catch_refusal() -> Iterator[CaughtRefusal]:
     """Catch a `Refusal` raised in the block and keep it, for a page that shows the message itself."""
-    tried = Attempt()
+    tried = CaughtRefusal()
     try:
         yield tried
     except Refusal as refusal:

@@ -12,10 +12,10 @@ from datetime import date
 
 from django.utils.translation import gettext, gettext_noop
 
-from mulin.core.language import in_english, short_day
+from mulin.core.language import format_short_date, is_english_active
 from mulin.core.registry import Registry
 
-WHOLE = frozenset(
+FIXED_PHRASES = frozenset(
     {
         gettext_noop("联名提议开会"),
         gettext_noop("给代表会议的授权"),
@@ -25,7 +25,7 @@ WHOLE = frozenset(
         gettext_noop("协调会"),
     }
 )
-FORMS = (
+PHRASE_TEMPLATES = (
     gettext_noop("%(name)s的账（%(first)s至%(last)s）"),
     gettext_noop("%(name)s的成员名单"),
     gettext_noop("%(name)s的合同"),
@@ -39,7 +39,7 @@ DAYS = {"first": r"\d{4}年\d\d?月\d\d?日", "last": r"\d\d?月\d\d?日"}  # th
 BLANK = re.compile(r"%\\\((\w+)\\\)s")
 PATTERNS = {
     form: re.compile(BLANK.sub(lambda blank: f"(?P<{blank[1]}>{DAYS.get(blank[1], '.+')})", re.escape(form)))
-    for form in FORMS
+    for form in PHRASE_TEMPLATES
 }
 _phrases: Registry[str, str] = Registry()
 
@@ -50,24 +50,28 @@ def register(*phrases: str) -> None:
         _phrases.add(phrase, phrase)
 
 
-def _days(blanks: dict[str, str]) -> dict[str, str]:
+def _format_date_placeholders(blanks: dict[str, str]) -> dict[str, str]:
     if "first" not in blanks:
         return {}
     first, last = ([int(n) for n in re.findall(r"\d+", blanks.get(name, ""))] for name in DAYS)
-    return {"first": short_day(date(*first))} | ({"last": short_day(date(first[0], *last))} if last else {})
+    return {"first": format_short_date(date(*first))} | (
+        {"last": format_short_date(date(first[0], *last))} if last else {}
+    )
 
 
-def retold(text: str, named: Callable[[str], str] = str) -> str:
+def translate_stored_text(text: str, named: Callable[[str], str] = str) -> str:
     """Translate a stored text that Mulin composed, leaving others as they are; `named` translates names in it."""
-    if not text or not in_english():
+    if not text or not is_english_active():
         return text
-    if text in WHOLE or text in _phrases:
+    if text in FIXED_PHRASES or text in _phrases:
         return gettext(text)
     for form, pattern in PATTERNS.items():
         if found := pattern.fullmatch(str(text)):
             blanks = found.groupdict()
             try:
-                return gettext(form) % ({name: named(words) for name, words in blanks.items()} | _days(blanks))
+                return gettext(form) % (
+                    {name: named(words) for name, words in blanks.items()} | _format_date_placeholders(blanks)
+                )
             except ValueError:  # no such day: somebody typed it
                 break
     return text

@@ -79,6 +79,6 @@ def register(source: RowSource) -> None:
     _SOURCES.add(source.name, source)
 
 
-def list_sources(viewer: Viewer) -> list[RowSource]:
+def list_row_sources(viewer: Viewer) -> list[RowSource]:
     """Return the row sources that the viewer may use for at least one place."""
     return [source for source in _SOURCES.values() if viewer.can_somewhere(source.verb)]

@@ -11,17 +11,17 @@ from django.http import HttpRequest, HttpResponse
 from django.utils import timezone, translation
 from django.utils.functional import Promise
 
-from mulin.core.csv_export import as_csv, as_xlsx
-from mulin.core.exports import Disclosure, as_download
-from mulin.core.records.days import local_day
+from mulin.core.csv_export import build_csv, build_xlsx
+from mulin.core.exports import Disclosure, mark_as_download
+from mulin.core.records.days import to_local_date
 
-FORMS: dict[str, tuple[str, Callable[[Iterable[Sequence[object]]], bytes]]] = {
-    "xlsx": ("application/vnd.openxmlformats-officedocument.spreadsheetml.sheet", as_xlsx),
-    "csv": ("text/csv; charset=utf-8", as_csv),
+FILE_FORMATS: dict[str, tuple[str, Callable[[Iterable[Sequence[object]]], bytes]]] = {
+    "xlsx": ("application/vnd.openxmlformats-officedocument.spreadsheetml.sheet", build_xlsx),
+    "csv": ("text/csv; charset=utf-8", build_csv),
 }
 
 
-def saved(
+def build_spreadsheet_response(
     request: HttpRequest,
     title: str | Promise,
     table: Callable[[], Iterable[Sequence[object]]],
@@ -34,10 +34,10 @@ def saved(
     `table` gives the headings, then the rows. It is evaluated in Chinese, whatever the page's language.
     """
     form = form or request.GET.get("save", "")
-    if form not in FORMS:
+    if form not in FILE_FORMATS:
         return None
-    kind, write = FORMS[form]
+    kind, write = FILE_FORMATS[form]
     with translation.override("zh-hans"):
         response = HttpResponse(write(table()), content_type=kind)
-        name = f"{title}-{local_day(timezone.now())}.{form}"
-    return as_download(response, name, discloses=discloses)
+        name = f"{title}-{to_local_date(timezone.now())}.{form}"
+    return mark_as_download(response, name, discloses=discloses)

@@ -14,7 +14,7 @@ from django.db import Error, OperationalError, connection
 TICK, JOINING, FIRST_TOKEN = 1, 2, 16
 
 
-def may_be_several() -> bool:
+def supports_multiple_servers() -> bool:
     """Return whether other servers can share this database, which requires PostgreSQL."""
     return connection.vendor == "postgresql"
 
@@ -30,12 +30,12 @@ def get_server_id() -> str:
 
 
 @contextmanager
-def taking_turns(lock: int) -> Iterator[None]:
+def hold_cross_server_lock(lock: int) -> Iterator[None]:
     """Run the block under an advisory lock shared by all servers, waiting no longer than the lock timeout.
 
     A machine that lost power holds its locks until the database notices, and must not stop the others.
     """
-    if not may_be_several() or connection.in_atomic_block:
+    if not supports_multiple_servers() or connection.in_atomic_block:
         yield
         return
     with suppress(OperationalError), connection.cursor() as cursor:
@@ -46,10 +46,10 @@ def taking_turns(lock: int) -> Iterator[None]:
         yield
     finally:
         with suppress(Error):
-            release_lock(lock)
+            release_advisory_lock(lock)
 
 
-def hold_lock(token: int) -> None:
+def hold_server_token(token: int) -> None:
     """Announce this server's token to the others by a shared lock, for as long as the connection lives."""
     with connection.cursor() as cursor:
         cursor.execute(
@@ -57,7 +57,7 @@ def hold_lock(token: int) -> None:
         )
 
 
-def release_lock(lock: int, *, shared: bool = False) -> None:
+def release_advisory_lock(lock: int, *, shared: bool = False) -> None:
     """Release a PostgreSQL advisory lock."""
     with connection.cursor() as cursor:
         cursor.execute(
@@ -67,7 +67,7 @@ def release_lock(lock: int, *, shared: bool = False) -> None:
         )
 
 
-def list_tokens() -> set[int]:
+def list_server_tokens() -> set[int]:
     """Return the tokens that the sub-district's running servers hold."""
     with connection.cursor() as cursor:
         cursor.execute(

@@ -15,13 +15,15 @@ _MP3_LOW_KBITS = (0, 8, 16, 24, 32, 40, 48, 56, 64, 80, 96, 112, 128, 144, 160) 
 _CLUSTER = b"\x1fC\xb6u"
 
 
-def find_type(data: bytes) -> str:
+def detect_audio_type(data: bytes) -> str:
     """Return the content type of a file that may hold audio, or "" for any other file.
 
-    >>> find_type(b"#!AMR and so on"), find_type(b"%PDF-1.7")
+    >>> detect_audio_type(b"#!AMR and so on"), detect_audio_type(b"%PDF-1.7")
     ('audio/amr', '')
     """
-    known = {media_files.MP4: "audio/mp4", media_files.MP3: "audio/mpeg"}.get(media_files.container(data[:16]))
+    known = {media_files.MP4: "audio/mp4", media_files.MP3: "audio/mpeg"}.get(
+        media_files.detect_container_format(data[:16])
+    )
     if known:
         return known
     if data.startswith(b"RIFF") and data[8:12] == b"WAVE":
@@ -36,18 +38,18 @@ def find_type(data: bytes) -> str:
     return next((name for start, name in starts.items() if data.startswith(start)), "")
 
 
-def _read_number(data: bytes, start: int, size: int = 4) -> int:
+def _read_big_endian_int(data: bytes, start: int, size: int = 4) -> int:
     return int.from_bytes(data[start : start + size])
 
 
-def _measure_wav(data: bytes) -> float:
+def _measure_wav_seconds(data: bytes) -> float:
     (per_second,) = struct.unpack_from("<I", data, data.index(b"fmt ") + 16)
     start = data.index(b"data") + 8
     (size,) = struct.unpack_from("<I", data, start - 4)
     return float(min(size, len(data) - start) / per_second)
 
 
-def _measure_amr(data: bytes) -> float:
+def _measure_amr_seconds(data: bytes) -> float:
     sizes = _AMR_WB_BYTES if data.startswith(b"#!AMR-WB") else _AMR_BYTES
     at, frames = data.index(b"\n") + 1, 0
     while at < len(data):
@@ -56,41 +58,41 @@ def _measure_amr(data: bytes) -> float:
     return frames / 50
 
 
-def _measure_mp4(data: bytes) -> float:
+def _measure_mp4_seconds(data: bytes) -> float:
     at = data.index(b"mdhd")
     wide = data[at + 4] == 1
-    per_second = _read_number(data, at + (24 if wide else 16))
-    length = _read_number(data, at + 28, 8) if wide else _read_number(data, at + 20)
+    per_second = _read_big_endian_int(data, at + (24 if wide else 16))
+    length = _read_big_endian_int(data, at + 28, 8) if wide else _read_big_endian_int(data, at + 20)
     if b"mvex" in data and (at := data.rfind(b"tfdt")) > 0:  # Safari writes fragments: where the last one begins
-        length = _read_number(data, at + 8, 8 if data[at + 4] else 4)
+        length = _read_big_endian_int(data, at + 8, 8 if data[at + 4] else 4)
     return length / per_second
 
 
-def _measure_ogg(data: bytes) -> float:
+def _measure_ogg_seconds(data: bytes) -> float:
     (samples,) = struct.unpack_from("<q", data, data.rindex(b"OggS\0") + 6)
     rate = 48000 if b"OpusHead" in data[:100] else struct.unpack_from("<I", data, data.index(b"\x01vorbis") + 12)[0]
     return float(samples / rate)
 
 
-def _measure_webm(data: bytes) -> float:
+def _measure_webm_seconds(data: bytes) -> float:
     head = data[: data.index(_CLUSTER)]
     for mark, form in ((b"D\x89\x88", ">d"), (b"D\x89\x84", ">f")):
         if mark in head and (length := struct.unpack_from(form, head, head.index(mark) + 3)[0]) > 0:
             return float(length / 1000)
     at = data.rindex(_CLUSTER) + 4  # Chrome writes no duration: where the last cluster begins
     at += 9 - data[at].bit_length()
-    return _read_number(data, at + 2, data[at + 1] & 7) / 1000 if data[at] == 0xE7 else 0
+    return _read_big_endian_int(data, at + 2, data[at + 1] & 7) / 1000 if data[at] == 0xE7 else 0
 
 
-def _measure_aac(data: bytes) -> float:
+def _measure_aac_seconds(data: bytes) -> float:
     at = frames = 0
-    while data[at : at + 1] == b"\xff" and (size := _read_number(data, at + 3, 3) >> 5 & 0x1FFF):
+    while data[at : at + 1] == b"\xff" and (size := _read_big_endian_int(data, at + 3, 3) >> 5 & 0x1FFF):
         at += size
         frames += 1
     return frames * 1024 / _AAC_RATES[data[2] >> 2 & 15]
 
 
-def _measure_mp3(data: bytes) -> float:
+def _measure_mp3_seconds(data: bytes) -> float:
     at = 10 + sum(byte << 7 * (3 - n) for n, byte in enumerate(data[6:10])) if data.startswith(b"ID3") else 0
     seconds = 0.0
     while at + 4 < len(data) and data[at] == 0xFF and 0 < data[at + 2] >> 4 < 15:
@@ -103,17 +105,17 @@ def _measure_mp3(data: bytes) -> float:
 
 
 _MEASURES: dict[str, Callable[[bytes], float]] = {
-    "audio/wav": _measure_wav,
-    "audio/amr": _measure_amr,
-    "audio/mp4": _measure_mp4,
-    "audio/ogg": _measure_ogg,
-    "audio/webm": _measure_webm,
-    "audio/aac": _measure_aac,
-    "audio/mpeg": _measure_mp3,
+    "audio/wav": _measure_wav_seconds,
+    "audio/amr": _measure_amr_seconds,
+    "audio/mp4": _measure_mp4_seconds,
+    "audio/ogg": _measure_ogg_seconds,
+    "audio/webm": _measure_webm_seconds,
+    "audio/aac": _measure_aac_seconds,
+    "audio/mpeg": _measure_mp3_seconds,
 }
 
 
-def measure_seconds(data: bytes) -> float:
+def measure_audio_seconds(data: bytes) -> float:
     """Return an audio file's duration in seconds; for a file written as a stream, a lower bound.
 
     Raises
@@ -122,6 +124,6 @@ def measure_seconds(data: bytes) -> float:
         The file is no sound, or its headers are cut off.
     """
     try:
-        return _MEASURES[find_type(data)](data)
+        return _MEASURES[detect_audio_type(data)](data)
     except (LookupError, ValueError, ZeroDivisionError, struct.error) as error:
         raise media_files.Broken from error

@@ -10,38 +10,38 @@ from django.forms import BaseForm
 from django.http import HttpRequest
 
 from mulin.core.records.attachments import BadFile
-from mulin.core.refusals import Attempt, attempt
+from mulin.core.refusals import CaughtRefusal, catch_refusal
 
-WRONG = 422  # the status of a page that shows a form with its errors
+INVALID_FORM_STATUS = 422  # the status of a page that shows a form with its errors
 
 
 @contextmanager
-def submit(form: BaseForm, field: str | None = None, *, files: str = "") -> Iterator[Attempt]:
+def refusal_as_form_error(form: BaseForm, field: str | None = None, *, files: str = "") -> Iterator[CaughtRefusal]:
     """Turn a refusal into an error of the form or of one field; the block holds the action and the redirect.
 
     `files` names the field that gets the error of a rejected upload.
     """
-    with attempt() as tried:
+    with catch_refusal() as tried:
         yield tried
     if tried.refusal:
         form.add_error(files if files and isinstance(tried.refusal, BadFile) else field, tried.why)
 
 
-def rebase(form: BaseForm, version: object, field: str = "based_on") -> None:
+def update_form_version(form: BaseForm, version: object, field: str = "based_on") -> None:
     """Set a stale form's version to the current one, keeping the input, so that the user can choose to save again."""
     form.data = form.data.copy()  # type: ignore[attr-defined]
     form.data[field] = str(version)  # type: ignore[index]
 
 
 @contextmanager
-def press(request: HttpRequest, level: int = messages.ERROR) -> Iterator[None]:
+def refusal_as_message(request: HttpRequest, level: int = messages.ERROR) -> Iterator[None]:
     """Turn a refusal into a message on the next page, for a button without form fields."""
-    with attempt() as tried:
+    with catch_refusal() as tried:
         yield
     if tried.refusal:
         messages.add_message(request, level, tried.why)
 
 
-def status(request: HttpRequest) -> int:
+def get_form_status_code(request: HttpRequest) -> int:
     """Return the HTTP status for a rendered form: 422 after a POST, since a successful one redirects, else 200."""
-    return WRONG if request.method == "POST" else 200
+    return INVALID_FORM_STATUS if request.method == "POST" else 200

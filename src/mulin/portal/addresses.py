@@ -7,8 +7,8 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.gate import PASSER_BY
-from mulin.core.practices.state import get_switches
+from mulin.core.gate import ANONYMOUS
+from mulin.core.practices.state import get_feature_switches
 from mulin.core.records.models import Thread
 
 VOICE = "voice"  # its page says only where it stands, so it is there for every number
@@ -43,14 +43,14 @@ def find_public_page(thread: Thread) -> str:
     return reverse(PAGES[thread.kind][0], args=[thread.number]) if is_open else ""
 
 
-def address(thread: Thread) -> str:
+def get_thread_link(thread: Thread) -> str:
     """Return the path of a thread's public page, or "" if it has none or its feature is switched off."""
-    is_offered = thread.kind in PAGES and get_switches().is_enabled_for(
-        PAGES[thread.kind][0], PASSER_BY, thread.place_path
+    is_offered = thread.kind in PAGES and get_feature_switches().is_enabled_for(
+        PAGES[thread.kind][0], ANONYMOUS, thread.place_path
     )
     return find_public_page(thread) if is_offered else ""
 
 
-def kind(thread: Thread) -> str:
+def describe_thread_kind(thread: Thread) -> str:
     """Return the display name of a thread's kind."""
     return str(PAGES[thread.kind][1])

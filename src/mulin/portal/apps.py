@@ -18,9 +18,9 @@ class PortalConfig(AppConfig):
         from mulin.portal import distances, wording  # noqa: PLC0415
         from mulin.portal.practices.catalogue import PRACTICES  # noqa: PLC0415
 
-        wording.speak_plainly()
-        distances.register()
+        wording.install_plain_error_messages()
+        distances.register_indicators()
         registry.register(*PRACTICES)
-        entry_text.register((actions.KIND,), actions.describe_entry)
+        entry_text.register((actions.KIND,), actions.describe_switch_entry)
         autodiscover_modules("menu")
         autodiscover_modules("typed_days")

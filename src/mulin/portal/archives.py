@@ -15,13 +15,13 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext, pgettext
 
-from mulin.core.access.naming import names
+from mulin.core.access.naming import get_public_actor_names
 from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.records import appraisal as appraisals
 from mulin.core.records import provisions, retention
-from mulin.core.records.days import local_day
-from mulin.core.records.desk import build_period_columns
+from mulin.core.records.days import to_local_date
+from mulin.core.records.desk import build_retention_columns
 from mulin.core.records.models import Appraisal
 from mulin.core.workbench import (
     Action,
@@ -30,7 +30,7 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
     TimelineItem,
     serve_list,
@@ -41,7 +41,7 @@ TITLE = gettext_lazy("到期档案")
 FIRST = 50
 
 
-class ReasonForm(forms.Form):
+class DisposalReasonForm(forms.Form):
     """Form for the reason why expired archives may be destroyed."""
 
     reason = forms.CharField(
@@ -52,7 +52,7 @@ class ReasonForm(forms.Form):
     )
 
 
-class SpareForm(forms.Form):
+class KeepArchivesForm(forms.Form):
     """Form for choosing the items on a disposal list that are to be kept."""
 
     names = forms.MultipleChoiceField(label=gettext_lazy("哪些要留下"), widget=forms.CheckboxSelectMultiple)
@@ -62,7 +62,7 @@ class SpareForm(forms.Form):
         self.fields["names"].choices = [(name, name) for name in listed]  # type: ignore[attr-defined]
 
 
-def _describe_state(row: Appraisal) -> str:
+def _describe_disposal_state(row: Appraisal) -> str:
     if row.agreed is None:
         return _("待审批")
     if not row.agreed:
@@ -70,45 +70,50 @@ def _describe_state(row: Appraisal) -> str:
     return _("已销毁") if row.ended_at else _("已批准，今夜销毁")
 
 
-def _name_class(row: Appraisal) -> str:
-    kept = retention.find(row.kind)
+def _get_archive_class_title(row: Appraisal) -> str:
+    kept = retention.find_retention_category(row.kind)
     return str(kept.title) if kept else row.kind
 
 
-@page(verb=appraisals.VERB)
-def classes(request: Request) -> HttpResponse:
+@declare_page_access(verb=appraisals.VERB)
+def list_archive_classes(request: Request) -> HttpResponse:
     """List the classes of archives with their retention periods, or the disposal lists."""
-    rows = [period for period in retention.periods(on=local_day(timezone.now())) if period.kept.archive]
+    rows = [
+        period for period in retention.list_retention_periods(on=to_local_date(timezone.now())) if period.kept.archive
+    ]
     listing = Listing(
         title=TITLE,
         subtitle=_("档案到期也不会自己消失：先由一个人列清单、写鉴定意见，再由另一个人批准。清单永久保存。"),
         rows=rows,
-        views=[ListView(_("各类档案")), ListView(_("销毁清单"), "?view=lists")],
-        columns=build_period_columns("archives-class"),
+        views=[ListTab(_("各类档案")), ListTab(_("销毁清单"), "?view=lists")],
+        columns=build_retention_columns("archives-class"),
         export=Export(NOBODY),
     )
     if request.GET.get("view") == "lists":
         columns = [
-            Column(gettext_lazy("类别"), lambda row: Cell(_name_class(row), reverse("archives-list", args=[row.uuid]))),
-            Column(gettext_lazy("日期"), lambda row: local_day(row.until), sort="until"),
+            Column(
+                gettext_lazy("类别"),
+                lambda row: Cell(_get_archive_class_title(row), reverse("archives-list", args=[row.uuid])),
+            ),
+            Column(gettext_lazy("日期"), lambda row: to_local_date(row.until), sort="until"),
             Column(gettext_lazy("件数"), "size", sort="size", numeric=True),
-            Column(gettext_lazy("状态"), _describe_state),
+            Column(gettext_lazy("状态"), _describe_disposal_state),
         ]
         listing = replace(listing, rows=Appraisal.objects.defer("listed").order_by("-pk"), columns=columns)
     return serve_list(request, listing, "workbench/list_with_provisions.html", {"provisions": provisions.ARCHIVES})
 
 
-@page(verb=appraisals.VERB, post=True)
-def one_class(request: Request, name: str) -> HttpResponse:
+@declare_page_access(verb=appraisals.VERB, post=True)
+def show_archive_class(request: Request, name: str) -> HttpResponse:
     """Show the expired records of one archive class, and propose their disposal for a colleague's approval."""
-    kept, now = retention.find(name), timezone.now()
+    kept, now = retention.find_retention_category(name), timezone.now()
     if kept is None or not kept.archive:
         raise Http404
-    due = retention.due(kept, now=now)
-    count = retention.count(due)
+    due = retention.list_expired_rows(kept, now=now)
+    count = retention.count_expired_rows(due)
 
-    def propose_disposal(form: ReasonForm) -> str:
-        row = appraisals.ask(kept=kept, reason=form.cleaned_data["reason"], by=request.viewer, now=now)
+    def propose_disposal(form: DisposalReasonForm) -> str:
+        row = appraisals.create_disposal_list(kept=kept, reason=form.cleaned_data["reason"], by=request.viewer, now=now)
         return reverse("archives-list", args=[row.uuid])
 
     record = Record(
@@ -120,9 +125,9 @@ def one_class(request: Request, name: str) -> HttpResponse:
         default_post="ask",
         context=lambda: {
             "kept": kept,
-            "period": retention.Period(kept, retention.rule_of(name, on=local_day(now))),
+            "period": retention.RetentionPeriod(kept, retention.find_retention_rule(name, on=to_local_date(now))),
             "count": count,
-            "first": sorted({appraisals.called(row) for row in due[:FIRST]}),
+            "first": sorted({appraisals.get_archive_label(row) for row in due[:FIRST]}),
         },
     )
     rest = (
@@ -131,7 +136,7 @@ def one_class(request: Request, name: str) -> HttpResponse:
     action = Action(
         _("提请销毁"),
         propose_disposal,
-        ReasonForm,
+        DisposalReasonForm,
         offered=count > 0,
         note=_("要另一位同事批准才销毁。") + rest,
         success=_("清单已列好，请另一位同事审批。"),
@@ -139,8 +144,8 @@ def one_class(request: Request, name: str) -> HttpResponse:
     return serve_record(request, record, {"ask": action}, next_step="ask")
 
 
-def _list_history(row: Appraisal) -> list[TimelineItem]:
-    who = names([row.asked_by, row.decided_by])
+def _build_disposal_timeline(row: Appraisal) -> list[TimelineItem]:
+    who = get_public_actor_names([row.asked_by, row.decided_by])
     items = [
         TimelineItem(
             row.until, pgettext("history", "提请销毁"), who.get(row.asked_by, ""), row.reason, icon="clipboard-list"
@@ -160,36 +165,38 @@ def _list_history(row: Appraisal) -> list[TimelineItem]:
     return items[::-1]
 
 
-@page(verb=appraisals.VERB, post=True)
-def appraisal(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=appraisals.VERB, post=True)
+def show_disposal_list(request: Request, uuid: UUID) -> HttpResponse:
     """Show one archive disposal list; anybody but its author may approve or reject it."""
     row, by, now = get_object_or_404(Appraisal, uuid=uuid), request.viewer, timezone.now()
-    listed, own = appraisals.listed(row), row.asked_by == by.ref
+    listed, own = appraisals.list_disposal_labels(row), row.asked_by == by.ref
     hers_to_decide = row.agreed is None and not own
     actions = {
         "agree": Action(
             _("批准销毁"),
-            lambda _form: appraisals.decide(row=row, agreed=True, by=by, now=now),
+            lambda _form: appraisals.decide_disposal_list(row=row, agreed=True, by=by, now=now),
             offered=hers_to_decide,
             note=_("批准以后，清单上的今夜销毁，找不回来。"),
             success=_("批准了，今夜销毁。"),
         ),
         "refuse": Action(
             _("退回，都留着"),
-            lambda _form: appraisals.decide(row=row, agreed=False, by=by, now=now),
+            lambda _form: appraisals.decide_disposal_list(row=row, agreed=False, by=by, now=now),
             offered=hers_to_decide,
             note=_("清单上的档案全部保留，以后可以重新提请。"),
             success=_("退回了，一样也不销毁。"),
         ),
         "spare": Action(
             _("从清单上拿掉"),
-            lambda form: appraisals.spare(row=row, names=form.cleaned_data["names"], by=by, now=now),
-            partial(SpareForm, listed=listed),
-            offered=appraisals.may_spare(row),
+            lambda form: appraisals.remove_from_disposal_list(
+                row=row, names=form.cleaned_data["names"], by=by, now=now
+            ),
+            partial(KeepArchivesForm, listed=listed),
+            offered=appraisals.can_edit_disposal_list(row),
         ),
     }
     record = Record(
-        title=_("销毁清单：%(kind)s") % {"kind": _name_class(row)},
+        title=_("销毁清单：%(kind)s") % {"kind": _get_archive_class_title(row)},
         url=request.path,
         parent=Link(TITLE, f"{reverse('archives')}?view=lists"),
         template="portal/archives_list.html",
@@ -199,8 +206,8 @@ def appraisal(request: Request, uuid: UUID) -> HttpResponse:
             "row": row,
             "listed": listed,
             "own": own,
-            "state": _describe_state(row),
-            "history": _list_history(row),
+            "state": _describe_disposal_state(row),
+            "history": _build_disposal_timeline(row),
         },
     )
     return serve_record(request, record, actions, next_step="agree")

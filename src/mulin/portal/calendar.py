@@ -28,27 +28,28 @@ from mulin.apps.election.models import Election
 from mulin.apps.election.queries import public as elections
 from mulin.apps.surveys.models import Survey
 from mulin.core import gate
-from mulin.core.calendar_feed import PAST, FeedEvent, serve_feed
-from mulin.core.gate import PASSER_BY, Viewer
+from mulin.core.calendar_feed import PAST, FeedEvent
+from mulin.core.calendar_feed import serve_calendar_feed as serve_feed
+from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.meetings.models import Meeting
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
-from mulin.core.places.queries import communities, street
-from mulin.core.practices.state import get_switches
-from mulin.core.records.days import local_day, midnight
-from mulin.core.records.fragment_cache import built
+from mulin.core.places.queries import find_subdistrict, list_communities
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.records.models import CalendarDay
-from mulin.portal.page_cache import cached_page, cached_rows
-from mulin.portal.preferences import shared
+from mulin.portal.page_cache import cache_public_page, get_cached_rows
+from mulin.portal.preferences import allow_public_caching
 
 FIRST, LAST = date(2000, 1, 1), date(2100, 12, 1)
 A_DAY, SOON = timedelta(days=1), timedelta(days=60)
 FEW, GOING_ON = 5, timedelta(hours=2)  # a meeting that began may still be joined
-OFF = frozenset({Meeting.State.CANCELLED, Meeting.State.INQUORATE})
+CALLED_OFF_STATES = frozenset({Meeting.State.CANCELLED, Meeting.State.INQUORATE})
 
 
 @dataclass(frozen=True)
-class Happening:
+class CalendarEvent:
     """One calendar event; `at` is set if it has a time of day, `off` if it is called off."""
 
     day: date
@@ -61,103 +62,113 @@ class Happening:
     leisure: bool = False  # an activity: nothing is decided there
 
 
-def _meeting(row: Meeting, within: str) -> Happening:
+def _meeting_to_event(row: Meeting, within: str) -> CalendarEvent:
     assert row.starts_at is not None  # noqa: S101  only called meetings are asked for
     named = within or row.room.startswith(row.place.name[:2])  # the room says itself where it is
-    return Happening(
-        day=local_day(row.starts_at),
+    return CalendarEvent(
+        day=to_local_date(row.starts_at),
         title=row.title,
         kind=str(row.get_kind_display()),
         at=row.starts_at,
         where=row.room if row.room and named else f"{row.place.title} {row.room}".strip(),
         url=reverse("deliberation:meeting", args=[row.thread.number]),
-        off=row.state in OFF,
+        off=row.state in CALLED_OFF_STATES,
     )
 
 
-def _last_day(row: Survey) -> Happening:
+def _survey_to_event(row: Survey) -> CalendarEvent:
     url = reverse("surveys:survey", args=[row.thread.number])
-    return Happening(row.last_day, row.title, _("问卷最后一天"), where=row.place.title, url=url)
+    return CalendarEvent(row.last_day, row.title, _("问卷最后一天"), where=row.place.title, url=url)
 
 
-def _election(row: Election) -> Happening:
+def _election_to_event(row: Election) -> CalendarEvent:
     url, off = reverse("election:election", args=[row.thread.number]), row.phase == Election.Phase.CANCELLED
-    return Happening(local_day(row.starts_at), str(row), _("选举"), row.starts_at, row.room, url, off)
+    return CalendarEvent(to_local_date(row.starts_at), str(row), _("选举"), row.starts_at, row.room, url, off)
 
 
-def _occasion(row: occasions.Dated) -> Happening:
+def _activity_to_event(row: occasions.Dated) -> CalendarEvent:
     kind, url = str(row.kind.title), reverse("culture:activity", args=[row.number])
     if row.times > 1:
         kind = _("%(kind)s，这个月 %(n)s 次") % {"kind": kind, "n": row.times}
-    return Happening(local_day(row.starts), row.title, kind, row.starts, row.where, url, row.cancelled, leisure=True)
+    return CalendarEvent(
+        to_local_date(row.starts), row.title, kind, row.starts, row.where, url, row.cancelled, leisure=True
+    )
 
 
-def _surveys(viewer: Viewer, first: date, last: date, within: str) -> QuerySet[Survey]:
+def _list_surveys_closing_between(viewer: Viewer, first: date, last: date, within: str) -> QuerySet[Survey]:
     """List the visible surveys whose last day is from `first` up to, but not including, `last`."""
     rows = Survey.objects.alias(ends_on=Least("closes_on", Coalesce(TruncDate("closed_at"), "closes_on")))
     rows = rows.filter(ends_on__gte=first, ends_on__lt=last, place_path__below=within)
-    return gate.visible(rows, viewer, "list").select_related("thread", "place").order_by("ends_on", "pk")
+    return gate.filter_visible(rows, viewer, "list").select_related("thread", "place").order_by("ends_on", "pk")
 
 
-def _free(first: date, last: date) -> Iterator[Happening]:
+def _list_holidays_and_workdays(first: date, last: date) -> Iterator[CalendarEvent]:
     """Yield the days off and the working weekends in a range; the last row for a day wins."""
     rows = CalendarDay.objects.filter(day__gte=first, day__lt=last).order_by("pk")
     for row in {row.day: row for row in rows}.values():
-        yield Happening(row.day, _(row.name) if row.name else "", _("上班") if row.works else _("放假"))
+        yield CalendarEvent(row.day, _(row.name) if row.name else "", _("上班") if row.works else _("放假"))
 
 
-def _keep_offered(found: list[Happening], within: str) -> list[Happening]:
-    switches = get_switches()
-    return [one for one in found if not one.url or switches.is_url_enabled(one.url, PASSER_BY, within)]
+def _exclude_switched_off_events(found: list[CalendarEvent], within: str) -> list[CalendarEvent]:
+    switches = get_feature_switches()
+    return [one for one in found if not one.url or switches.is_url_enabled(one.url, ANONYMOUS, within)]
 
 
-def _business(viewer: Viewer, first: date, last: date, within: str) -> list[Happening]:
+def _list_non_activity_events(viewer: Viewer, first: date, last: date, within: str) -> list[CalendarEvent]:
     """List all calendar events except activities; they are few, and some are not public."""
     return [
-        *_free(first, last),
-        *map(_election, elections.days(midnight(first), midnight(last), within)),
-        *map(_last_day, _surveys(viewer, first, last, within)),
-        *(_meeting(row, within) for row in meetings.between(viewer, midnight(first), midnight(last), within=within)),
+        *_list_holidays_and_workdays(first, last),
+        *map(_election_to_event, elections.days(start_of_day(first), start_of_day(last), within)),
+        *map(_survey_to_event, _list_surveys_closing_between(viewer, first, last, within)),
+        *(
+            _meeting_to_event(row, within)
+            for row in meetings.between(viewer, start_of_day(first), start_of_day(last), within=within)
+        ),
     ]
 
 
-def _activities(first: date, last: date, within: str, now: datetime) -> list[Happening]:
-    return [_occasion(row) for row in occasions.between(midnight(first), midnight(last), now=now, within=within)]
-
-
-def list_happenings(viewer: Viewer, day: date, *, within: str, now: datetime) -> list[Happening]:
-    """List the meetings, elections and activities of one day."""
-    first, last = midnight(day), midnight(day + A_DAY)
+def _list_activity_events(first: date, last: date, within: str, now: datetime) -> list[CalendarEvent]:
     return [
-        *map(_election, elections.days(first, last, within)),
-        *(_meeting(row, within) for row in meetings.between(viewer, first, last, within=within)),
-        *_activities(day, day + A_DAY, within, now),
+        _activity_to_event(row)
+        for row in occasions.between(start_of_day(first), start_of_day(last), now=now, within=within)
     ]
 
 
-def _order(one: Happening) -> tuple[date, bool, datetime | None]:
+def list_events_on_day(viewer: Viewer, day: date, *, within: str, now: datetime) -> list[CalendarEvent]:
+    """List the meetings, elections and activities of one day."""
+    first, last = start_of_day(day), start_of_day(day + A_DAY)
+    return [
+        *map(_election_to_event, elections.days(first, last, within)),
+        *(_meeting_to_event(row, within) for row in meetings.between(viewer, first, last, within=within)),
+        *_list_activity_events(day, day + A_DAY, within, now),
+    ]
+
+
+def _get_event_sort_key(one: CalendarEvent) -> tuple[date, bool, datetime | None]:
     return one.day, one.at is not None, one.at
 
 
-def soon(now: datetime, *, within: str = "", above: bool = False) -> list[Happening]:
+def list_upcoming_events(now: datetime, *, within: str = "", above: bool = False) -> list[CalendarEvent]:
     """List a few public events of the next two months; `above` adds the sub-district's own meetings."""
-    today = local_day(now)
+    today = to_local_date(now)
     until = today + SOON
-    called = meetings.between(PASSER_BY, now - GOING_ON, midnight(until), within="" if above else within)
+    called = meetings.between(ANONYMOUS, now - GOING_ON, start_of_day(until), within="" if above else within)
     if above and within:
         called = called.filter(Q(place_path__startswith=within) | Q(place_path=within.partition("/")[0] + "/"))
-    found = [_meeting(row, within) for row in called[:FEW]]
-    running = _surveys(PASSER_BY, today, until, within).filter(closed_at=None)
-    closing = cached_rows(f"closing.{within}{today}", lambda: list(running[:FEW]))
-    found += [_last_day(row) for row in closing]
-    on = cached_rows(f"on.{within}{today}", lambda: occasions.soon(now, midnight(until), within=within, most=FEW))
+    found = [_meeting_to_event(row, within) for row in called[:FEW]]
+    running = _list_surveys_closing_between(ANONYMOUS, today, until, within).filter(closed_at=None)
+    closing = get_cached_rows(f"closing.{within}{today}", lambda: list(running[:FEW]))
+    found += [_survey_to_event(row) for row in closing]
+    on = get_cached_rows(
+        f"on.{within}{today}", lambda: occasions.soon(now, start_of_day(until), within=within, most=FEW)
+    )
     # meetings have the first claim on the list, but there is always room for one activity
-    found = sorted(found, key=_order)[:FEW]
-    found += [_occasion(row) for row in on if row.ends > now][: max(1, FEW - len(found))]
-    return sorted(_keep_offered(found, within), key=_order)
+    found = sorted(found, key=_get_event_sort_key)[:FEW]
+    found += [_activity_to_event(row) for row in on if row.ends > now][: max(1, FEW - len(found))]
+    return sorted(_exclude_switched_off_events(found, within), key=_get_event_sort_key)
 
 
-def _month(text: str, today: date) -> date:
+def _parse_month_or_current(text: str, today: date) -> date:
     """Return the first day of the requested month, or of the current month if the text is invalid."""
     try:
         asked = date.fromisoformat(f"{text}-01")
@@ -166,28 +177,33 @@ def _month(text: str, today: date) -> date:
     return min(max(asked, FIRST), LAST)
 
 
-def _asked_place(request: Request, places: list[Place]) -> Place | None:
+def _find_requested_place(request: Request, places: list[Place]) -> Place | None:
     return next((place for place in places if place.path == request.GET.get("place")), None)
 
 
-@page(everybody=True)
-@cached_page
-def calendar(request: Request) -> HttpResponse:
+@declare_page_access(everybody=True)
+@cache_public_page
+def show_month_calendar(request: Request) -> HttpResponse:
     """Show one month of the public calendar, day by day."""
-    today, places = local_day(timezone.now()), list(communities())
-    first, place = _month(request.GET.get("month", ""), today), _asked_place(request, places)
+    today, places = to_local_date(timezone.now()), list(list_communities())
+    first, place = _parse_month_or_current(request.GET.get("month", ""), today), _find_requested_place(request, places)
     after = (first + timedelta(days=32)).replace(day=1)
     within = place.path if place else ""
-    business = _business(request.viewer, first, after, within)
+    business = _list_non_activity_events(request.viewer, first, after, within)
 
     def render_month() -> SafeString:
-        found = sorted(_keep_offered(business + _activities(first, after, within, timezone.now()), within), key=_order)
+        found = sorted(
+            _exclude_switched_off_events(
+                business + _list_activity_events(first, after, within, timezone.now()), within
+            ),
+            key=_get_event_sort_key,
+        )
         days = [(day, list(there)) for day, there in groupby(found, key=attrgetter("day"))]
         over = [row for row in days if row[0] < today] if first <= today < after else []
         return render_to_string("portal/calendar_month.html", {"days": days[len(over) :], "over": over, "today": today})
 
     context = {
-        "month": built(
+        "month": get_cached_fragment(
             f"calendar.{first}.{within}.{today}.{business!r}", render_month
         ),  # shared by all who may see the same
         "first": first,
@@ -202,33 +218,33 @@ def calendar(request: Request) -> HttpResponse:
 
 def _build_survey_event(row: Survey) -> FeedEvent:
     """Return a survey's last day as an all-day feed event."""
-    one = _last_day(row)
+    one = _survey_to_event(row)
     summary = _("%(kind)s：%(title)s") % {"kind": one.kind, "title": one.title}
     return FeedEvent(number=row.thread.number, starts=one.day, summary=summary, location=one.where, path=one.url)
 
 
 def _build_election_event(row: Election) -> FeedEvent:
-    one, number = _election(row), row.thread.number
+    one, number = _election_to_event(row), row.thread.number
     return FeedEvent(
         number=number, starts=row.starts_at, summary=one.title, location=one.where, path=one.url, cancelled=one.off
     )
 
 
-@page(everybody=True, program=True)
-def feed(request: Request) -> HttpResponse:
+@declare_page_access(everybody=True, program=True)
+def serve_calendar_feed(request: Request) -> HttpResponse:
     """Return the iCalendar feed of the sub-district or one community, the same for every caller."""
     asked, now = request.GET.get("place", ""), timezone.now()
-    place = _asked_place(request, list(communities()))
+    place = _find_requested_place(request, list(list_communities()))
     if asked and place is None:
         raise Http404
-    home, within, since = place or street(), place.path if place else "", now - PAST
+    home, within, since = place or find_subdistrict(), place.path if place else "", now - PAST
     events = [
         *meetings.list_feed_events(since, within=within),
-        *map(_build_survey_event, _surveys(PASSER_BY, local_day(since), date.max, within)),
-        *map(_build_election_event, elections.days(since, midnight(LAST), within)),
+        *map(_build_survey_event, _list_surveys_closing_between(ANONYMOUS, to_local_date(since), date.max, within)),
+        *map(_build_election_event, elections.days(since, start_of_day(LAST), within)),
         *occasions.list_feed_events(since, within=within),
     ]
-    switches = get_switches()
-    events = [event for event in events if switches.is_url_enabled(event.path, PASSER_BY, within)]
+    switches = get_feature_switches()
+    events = [event for event in events if switches.is_url_enabled(event.path, ANONYMOUS, within)]
     title = _("%(place)s的日历") % {"place": home.title if home else ""}
-    return shared(serve_feed(request, events, title=title, file="calendar.ics"), 900)
+    return allow_public_caching(serve_feed(request, events, title=title, file="calendar.ics"), 900)

@@ -20,7 +20,7 @@ Text = str | Promise
 
 
 @dataclass(frozen=True)
-class Part:
+class BarSegment:
     """One segment of a bar: its offset, width, series and value."""
 
     x: int
@@ -29,7 +29,7 @@ class Part:
     value: int
 
 
-def parts(values: Sequence[int], most: int) -> list[Part]:
+def compute_bar_segments(values: Sequence[int], most: int) -> list[BarSegment]:
     """Lay out a bar's segments end to end, `most` filling the width, without rounding gaps or overlaps."""
     edges = [0]
     for value in values:
@@ -39,26 +39,30 @@ def parts(values: Sequence[int], most: int) -> list[Part]:
     # Round the edges, not the widths, so that rounding errors do not add up.
     scaled = [edge * WIDTH // most if most else 0 for edge in edges]
     return [
-        Part(left, right - left, series, value)
+        BarSegment(left, right - left, series, value)
         for series, ((left, right), value) in enumerate(zip(pairwise(scaled), values, strict=True), start=1)
     ]
 
 
-def bars(caption: Text, rows: Sequence[tuple[Text, int]], *, unit: Text = "") -> SafeString:
+def render_bar_chart(caption: Text, rows: Sequence[tuple[Text, int]], *, unit: Text = "") -> SafeString:
     """Render a bar with its figure for each row, the longest filling the width."""
     most = max((value for _, value in rows), default=0)
     return render_to_string(
         "charts/bars.html",
-        {"caption": caption, "rows": [(label, parts([value], most)[0]) for label, value in rows], "unit": unit},
+        {
+            "caption": caption,
+            "rows": [(label, compute_bar_segments([value], most)[0]) for label, value in rows],
+            "unit": unit,
+        },
     )
 
 
-def stacked(
+def render_stacked_bar_chart(
     caption: Text, series: Sequence[Text], rows: Sequence[tuple[Text, Sequence[int]]], *, unit: Text = ""
 ) -> SafeString:
     """Render a bar of up to four segments for each row; the table's head is the legend."""
     if len(series) > SERIES:
         raise ValueError(f"{len(series)} parts in one bar: at most {SERIES} can be told apart")
     most = max((sum(values) for _, values in rows), default=0)
-    drawn = [(label, parts(values, most), sum(values)) for label, values in rows]
+    drawn = [(label, compute_bar_segments(values, most), sum(values)) for label, values in rows]
     return render_to_string("charts/stacked.html", {"caption": caption, "series": series, "rows": drawn, "unit": unit})

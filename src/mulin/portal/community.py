@@ -30,27 +30,27 @@ from mulin.apps.voice.queries.counted import settled
 from mulin.apps.voice.queries.matters import SHOWN, Filters, counts, matters, told
 from mulin.apps.voice.queries.paging import part
 from mulin.apps.voice.rules.matter import Outcome
-from mulin.core.gate import PASSER_BY
-from mulin.core.groups.models import Group, Kind
-from mulin.core.language import in_english, title
-from mulin.core.pages import Request, page
+from mulin.core.gate import ANONYMOUS
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.language import choose_localized_name, is_english_active
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
-from mulin.core.places.queries import Home, community_phone, home, street
-from mulin.core.places.walking import ways_known
-from mulin.core.practices.state import get_switches
-from mulin.core.records.days import local_day
-from mulin.core.records.fragment_cache import built
+from mulin.core.places.queries import CommunitySummary, find_subdistrict, get_community_or_404, get_community_phone
+from mulin.core.places.walking import has_walking_network
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.records.days import to_local_date
+from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.records.models import Thread
-from mulin.core.records.queries import latest_day
-from mulin.portal.addresses import address, kind
-from mulin.portal.calendar import soon
-from mulin.portal.page_cache import cached_page, cached_rows
-from mulin.portal.results import count_recent_verdicts, list_stories
+from mulin.core.records.queries import find_latest_sealed_day
+from mulin.portal.addresses import describe_thread_kind, get_thread_link
+from mulin.portal.calendar import list_upcoming_events
+from mulin.portal.page_cache import cache_public_page, get_cached_rows
+from mulin.portal.results import count_recent_verdicts, list_success_stories
 
 FEW, RUNNING, FRESH = 5, 3, timedelta(days=120)
-ANSWERING = (Kind.COMMITTEE, Kind.PROPERTY, Kind.BRANCH, Kind.UNIT)
-NEWS = (
+CONTACT_GROUP_KINDS = (GroupKind.COMMITTEE, GroupKind.PROPERTY, GroupKind.BRANCH, GroupKind.UNIT)
+NEWS_THREAD_KINDS = (
     "resolution",
     "survey",
     "brief",
@@ -64,7 +64,7 @@ NEWS = (
 
 
 @dataclass(frozen=True)
-class Desk:
+class PhoneContact:
     """One public telephone number with its owner, hours, and the people and roles behind it."""
 
     name: str
@@ -73,130 +73,144 @@ class Desk:
     people: list[tuple[str, str]]
 
 
-def _groups(path: str, today: date) -> QuerySet[Group, Any]:
+def _list_groups_with_phones(path: str, today: date) -> QuerySet[Group, Any]:
     held = Q(offices__starts_on__lte=today) & (Q(offices__ends_on=None) | Q(offices__ends_on__gte=today))
-    rows = Group.objects.filter(place_path=path, ended_on=None, kind__in=ANSWERING).exclude(phone="")
+    rows = Group.objects.filter(place_path=path, ended_on=None, kind__in=CONTACT_GROUP_KINDS).exclude(phone="")
     rows = rows.annotate(held=FilteredRelation("offices", condition=held)).order_by("kind", "pk", "held__pk")
     office = ("held__title", "held__holder_name", "held__person__left_on", "held__person__merged_into")
     return rows.values_list("pk", "name", "name_en", "phone", "hours", *office)
 
 
-def _contacts(path: str) -> QuerySet[Contact]:
+def _list_place_contacts(path: str) -> QuerySet[Contact]:
     return Contact.objects.filter(place_path=path, ends_on=None).order_by("role", "pk")[:FEW]
 
 
-def desks(path: str, today: date) -> list[Desk]:
+def list_public_phone_contacts(path: str, today: date) -> list[PhoneContact]:
     """List a place's public contacts, the committee first; those sharing a telephone are grouped."""
-    found: dict[str, Desk] = {}
-    for (_pk, name, english, phone, hours), rows in groupby(_groups(path, today), key=lambda row: row[:5]):
+    found: dict[str, PhoneContact] = {}
+    for (_pk, name, english, phone, hours), rows in groupby(
+        _list_groups_with_phones(path, today), key=lambda row: row[:5]
+    ):
         people = [
             (holder, _(office)) for *_rest, office, holder, left, merged in rows if holder and not (left or merged)
         ]
         if phone in found:
-            people.insert(0, ("", title(name, english)))
-        found.setdefault(phone, Desk(title(name, english), phone, hours, [])).people.extend(people)
-    for one in _contacts(path):
+            people.insert(0, ("", choose_localized_name(name, english)))
+        found.setdefault(phone, PhoneContact(choose_localized_name(name, english), phone, hours, [])).people.extend(
+            people
+        )
+    for one in _list_place_contacts(path):
         if one.phone in found:
             found[one.phone].people.append((one.name, str(one.get_role_display())))
         else:
-            found[one.phone] = Desk(one.name, one.phone, one.hours, [("", str(one.get_role_display()))])
+            found[one.phone] = PhoneContact(one.name, one.phone, one.hours, [("", str(one.get_role_display()))])
     return list(found.values())
 
 
-def _estates(path: str) -> QuerySet[Place]:
+def _list_compounds_and_hamlets(path: str) -> QuerySet[Place]:
     return Place.objects.filter(parent__path=path, kind__in=(PlaceKind.COMPOUND, PlaceKind.HAMLET)).order_by("path")
 
 
-def _running(now: datetime, *, within: str) -> QuerySet[Matter, tuple[object, ...]]:
-    rows = matters(PASSER_BY, Filters(state="running", place_path=within), now=now)
+def _list_running_matters(now: datetime, *, within: str) -> QuerySet[Matter, tuple[object, ...]]:
+    rows = matters(ANONYMOUS, Filters(state="running", place_path=within), now=now)
     return part(rows, 0, RUNNING).values_list(*SHOWN)
 
 
-def _news(since: datetime, *, within: str) -> QuerySet[Thread]:
-    rows = Thread.objects.filter(public=True, kind__in=NEWS, place_path__below=within, changed_at__gte=since)
+def _list_news_threads(since: datetime, *, within: str) -> QuerySet[Thread]:
+    rows = Thread.objects.filter(
+        public=True, kind__in=NEWS_THREAD_KINDS, place_path__below=within, changed_at__gte=since
+    )
     return rows.order_by("-changed_at")[:FEW]
 
 
-def articles(now: datetime, *, within: str) -> QuerySet[Article]:
+def list_latest_articles(now: datetime, *, within: str) -> QuerySet[Article]:
     """List the latest published articles for a place's residents."""
     rows = published(within, now, above=True).select_related(None).select_related("thread")
     return rows.only("kind", "title", "title_en", "publish_at", "thread__number")[:FEW]
 
 
-def _printed(*, within: str) -> QuerySet[Issue]:
+def _query_latest_issue(*, within: str) -> QuerySet[Issue]:
     here = Q(place_path__below=within) | Q(place_path=within.partition("/")[0] + "/")
     rows = Issue.objects.filter(here, state=Issue.State.PRINTED).select_related("place").order_by("-day", "-pk")
     return rows.only("name", "number", "day", "place__code")[:1]
 
 
-def printed(within: str) -> list[Issue]:
+def list_latest_printed_issue(within: str) -> list[Issue]:
     """Return a cached list of at most one item: the latest printed newspaper for a place."""
-    return cached_rows(f"printed.{within}", lambda: list(_printed(within=within)))
+    return get_cached_rows(f"printed.{within}", lambda: list(_query_latest_issue(within=within)))
 
 
-def latest(now: datetime, *, within: str) -> list[Article | Issue]:
+def list_latest_publications(now: datetime, *, within: str) -> list[Article | Issue]:
     """List a place's latest articles and its last newspaper together, newest first."""
-    switches = get_switches()
-    found: list[Article | Issue] = [*articles(now, within=within)] if switches.is_on_within("notices", within) else []
-    found += printed(within) if switches.is_on_within("newspaper", within) else []
+    switches = get_feature_switches()
+    found: list[Article | Issue] = (
+        [*list_latest_articles(now, within=within)] if switches.is_on_within("notices", within) else []
+    )
+    found += list_latest_printed_issue(within) if switches.is_on_within("newspaper", within) else []
     return sorted(
-        found, key=lambda one: one.day if isinstance(one, Issue) else local_day(one.publish_at or now), reverse=True
+        found, key=lambda one: one.day if isinstance(one, Issue) else to_local_date(one.publish_at or now), reverse=True
     )
 
 
-def _render_shared_parts(place: Home | None, now: datetime, *, own_page: bool) -> SafeString:
+def _render_shared_parts(place: CommunitySummary | None, now: datetime, *, own_page: bool) -> SafeString:
     """Render the results, events and notices of a place's home page, which are the same for all visitors."""
     within = place.path if place else ""
     figures = counts(Q(place_path__below=within), "solved", "unsolved", "judging", "running", "late", now=now)
     context = {
         "place": place,
         "filter": urlencode({"place": within}) if within else "",
-        "stories": list_stories(within, now=now),
+        "stories": list_success_stories(within, now=now),
         "figures": figures,
         "unjudged": settled(Q(place_path__below=within)).get(Outcome.UNJUDGED, 0),
         "recent": count_recent_verdicts(within, now=now),
-        "happenings": soon(now, within=within, above=not own_page),
-        "latest": latest(now, within=within)[:FEW],
-        "running": told(_running(now, within=within), now=now),
+        "happenings": list_upcoming_events(now, within=within, above=not own_page),
+        "latest": list_latest_publications(now, within=within)[:FEW],
+        "running": told(_list_running_matters(now, within=within), now=now),
         "now": now,
-        "english": in_english(),
-        "today": local_day(now),
+        "english": is_english_active(),
+        "today": to_local_date(now),
     }
     return render_to_string("portal/home_shared.html", context)
 
 
-def build_home_context(request: Request, place: Home | None, *, own_page: bool) -> dict[str, Any]:
+def build_home_context(request: Request, place: CommunitySummary | None, *, own_page: bool) -> dict[str, Any]:
     """Build the context shared by the sub-district's and a community's home page; `place` is the community."""
-    now, whole = timezone.now(), street()
+    now, whole = timezone.now(), find_subdistrict()
     path = place.path if place else whole.path if whole else ""
     photo = find_home_photo(path)
     pictured = place or whole
     if photo is None and place and whole and not own_page:  # a resident's first page is still the sub-district's
         photo, pictured = find_home_photo(whole.path), whole
-    own_phone = community_phone(place.path) if place else ""
+    own_phone = get_community_phone(place.path) if place else ""
     return ({"phone": own_phone} if own_phone else {}) | {
         "place": place,
         "photo": photo,
         "photo_editor": pictured.code if pictured and request.viewer.can("press.publish", pictured.path) else "",
-        "desks": desks(path, local_day(now)) if place else [],
-        "walks": cached_rows("walks", lambda: [ways_known()])[0],
-        "shared_parts": built(f"home.{path}.{own_page}", lambda: _render_shared_parts(place, now, own_page=own_page)),
-        "switched_off": not all(
-            get_switches().is_on_within(code, path) for code in ("sharing", "meetings", "timebank")
+        "desks": list_public_phone_contacts(path, to_local_date(now)) if place else [],
+        "walks": get_cached_rows("walks", lambda: [has_walking_network()])[0],
+        "shared_parts": get_cached_fragment(
+            f"home.{path}.{own_page}", lambda: _render_shared_parts(place, now, own_page=own_page)
         ),
-        "sealed_day": latest_day(),
+        "switched_off": not all(
+            get_feature_switches().is_on_within(code, path) for code in ("sharing", "meetings", "timebank")
+        ),
+        "sealed_day": find_latest_sealed_day(),
         "now": now,
     }
 
 
-@page(everybody=True)
-@cached_page
-def community(request: Request, code: str) -> HttpResponse:
+@declare_page_access(everybody=True)
+@cache_public_page
+def show_community_home(request: Request, code: str) -> HttpResponse:
     """Show a community's home page, with its elected officers and its latest decisions."""
-    now, place = timezone.now(), home(code)
+    now, place = timezone.now(), get_community_or_404(code)
     context = build_home_context(request, place, own_page=True) | {
-        "estates": cached_rows(f"estates.{place.path}", lambda: list(_estates(place.path))),
-        "holders": holders(place.path, local_day(now)),
-        "news": [(row, address(row), kind(row)) for row in _news(now - FRESH, within=place.path) if address(row)],
+        "estates": get_cached_rows(f"estates.{place.path}", lambda: list(_list_compounds_and_hamlets(place.path))),
+        "holders": holders(place.path, to_local_date(now)),
+        "news": [
+            (row, get_thread_link(row), describe_thread_kind(row))
+            for row in _list_news_threads(now - FRESH, within=place.path)
+            if get_thread_link(row)
+        ],
     }
     return render(request, "portal/community.html", context)

@@ -20,15 +20,15 @@ from django.utils.feedgenerator import Atom1Feed
 from django.utils.http import http_date
 from django.utils.translation import gettext as _
 
-from mulin.core.gate import PASSER_BY
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import communities, street
-from mulin.core.practices.state import get_switches
+from mulin.core.gate import ANONYMOUS
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import find_subdistrict, list_communities
+from mulin.core.practices.state import get_feature_switches
 from mulin.core.records.models import Thread
-from mulin.portal.addresses import address, kind
-from mulin.portal.preferences import shared
+from mulin.portal.addresses import describe_thread_kind, get_thread_link
+from mulin.portal.preferences import allow_public_caching
 
-TOLD = (
+INDEXED_THREAD_KINDS = (
     "meeting",
     "resolution",
     "survey",
@@ -39,7 +39,7 @@ TOLD = (
     "article",
     "activity",
 )  # kinds of threads that programs are told of
-ALWAYS = (
+STATIC_SITEMAP_PAGES = (
     "home",
     "calendar",
     "culture:activities",
@@ -72,38 +72,46 @@ class NoIndexMiddleware(MiddlewareMixin):
         return response
 
 
-def _latest(within: str = "") -> QuerySet[Thread]:
-    return Thread.objects.filter(public=True, kind__in=TOLD, place_path__startswith=within).order_by("-changed_at")
+def _list_indexable_threads(within: str = "") -> QuerySet[Thread]:
+    return Thread.objects.filter(public=True, kind__in=INDEXED_THREAD_KINDS, place_path__startswith=within).order_by(
+        "-changed_at"
+    )
 
 
-@page(everybody=True, program=True)
-def robots(request: Request) -> HttpResponse:
+@declare_page_access(everybody=True, program=True)
+def serve_robots_txt(request: Request) -> HttpResponse:
     """Return robots.txt; a demo, whose people are made up, disallows everything."""
     facts = {"demo": settings.MULIN_MODE == "demo", "sitemap": request.build_absolute_uri(reverse("sitemap"))}
-    return shared(render(request, "portal/robots.txt", facts, content_type="text/plain"), A_DAY)
+    return allow_public_caching(render(request, "portal/robots.txt", facts, content_type="text/plain"), A_DAY)
 
 
-@page(everybody=True, program=True)
-def sitemap(request: Request) -> HttpResponse:
+@declare_page_access(everybody=True, program=True)
+def serve_sitemap(request: Request) -> HttpResponse:
     """Return the XML sitemap: fixed pages, communities, then threads by latest change."""
     pages: list[tuple[str, datetime | None]] = [
-        (reverse(name), None) for name in ALWAYS if get_switches().is_enabled_for(name, PASSER_BY)
+        (reverse(name), None) for name in STATIC_SITEMAP_PAGES if get_feature_switches().is_enabled_for(name, ANONYMOUS)
     ]
-    pages += [(reverse("community", args=[place.code]), None) for place in communities()]
-    pages += [(address(thread), thread.changed_at) for thread in _latest()[:MOST]]
+    pages += [(reverse("community", args=[place.code]), None) for place in list_communities()]
+    pages += [(get_thread_link(thread), thread.changed_at) for thread in _list_indexable_threads()[:MOST]]
     urls = [(request.build_absolute_uri(path), changed) for path, changed in pages if path]
-    return shared(render(request, "portal/sitemap.xml", {"urls": urls}, content_type="application/xml"), AN_HOUR)
+    return allow_public_caching(
+        render(request, "portal/sitemap.xml", {"urls": urls}, content_type="application/xml"), AN_HOUR
+    )
 
 
-@page(everybody=True, program=True)
-def news(request: Request) -> HttpResponse:
+@declare_page_access(everybody=True, program=True)
+def serve_news_feed(request: Request) -> HttpResponse:
     """Return the Atom feed of recent public threads, for the sub-district or one community."""
     asked = request.GET.get("place", "")
-    home = next((place for place in communities() if place.path == asked), None) if asked else street()
+    home = next((place for place in list_communities() if place.path == asked), None) if asked else find_subdistrict()
     if asked and home is None:
         raise Http404
-    rows = list(_latest(asked).only("number", "kind", "title", "public", "place_path", "opened_at", "changed_at")[:NEW])
-    rows = [row for row in rows if address(row)]
+    rows = list(
+        _list_indexable_threads(asked).only(
+            "number", "kind", "title", "public", "place_path", "opened_at", "changed_at"
+        )[:NEW]
+    )
+    rows = [row for row in rows if get_thread_link(row)]
     name = home.title if home else _("睦邻")
     here = request.build_absolute_uri(reverse("news")) + (f"?place={quote(asked, safe='')}" if asked else "")
     front = reverse("community", args=[home.code]) if asked and home else reverse("home")
@@ -117,10 +125,10 @@ def news(request: Request) -> HttpResponse:
     )
     for row in rows:
         facts: dict[str, Any] = {"pubdate": row.opened_at, "updateddate": row.changed_at}
-        link = request.build_absolute_uri(address(row))
-        title = _("%(kind)s：%(title)s") % {"kind": kind(row), "title": row.title}
+        link = request.build_absolute_uri(get_thread_link(row))
+        title = _("%(kind)s：%(title)s") % {"kind": describe_thread_kind(row), "title": row.title}
         made.add_item(title=title, link=link, description="", unique_id=link, **facts)
     answer = HttpResponse(made.writeString("utf-8"), content_type="application/atom+xml; charset=utf-8")
     if rows:
         answer.headers["Last-Modified"] = http_date(rows[0].changed_at.timestamp())
-    return shared(answer, AN_HOUR)
+    return allow_public_caching(answer, AN_HOUR)

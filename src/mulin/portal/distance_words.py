@@ -12,48 +12,48 @@ from django.utils.html import conditional_escape, format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
-from mulin.core.language import in_english, short_day
-from mulin.core.measured import Book, Count, Sum
+from mulin.core.language import format_short_date, is_english_active
+from mulin.core.measured import IndicatorCell, IndicatorCount, IndicatorHistory
 from mulin.core.records import definitions
-from mulin.core.records.days import local_day
-from mulin.core.records.definitions import DISTANCES, OUTCOMES, Definition, Shape, Text
-from mulin.core.records.rates import LEAST, Rate
+from mulin.core.records.days import to_local_date
+from mulin.core.records.definitions import DISTANCES, OUTCOMES, Aggregation, IndicatorDefinition, Text
+from mulin.core.records.rates import MIN_SAMPLE_SIZE, Rate
 
 
-def month_name(month: date) -> str:
+def format_year_month(month: date) -> str:
     """Format a month as "November 2026" or "2026年11月", by the active language."""
-    return dateformat.format(month, "F Y" if in_english() else "Y年n月")
+    return dateformat.format(month, "F Y" if is_english_active() else "Y年n月")
 
 
-def _day(day: date) -> str:
-    return dateformat.format(day, "j M Y" if in_english() else "Y年n月j日")
+def _format_full_date(day: date) -> str:
+    return dateformat.format(day, "j M Y" if is_english_active() else "Y年n月j日")
 
 
-def joined(sentences: list[str]) -> str:
+def join_sentences(sentences: list[str]) -> str:
     """Join the non-empty sentences, with spaces in English and without in Chinese."""
-    return (" " if in_english() else "").join(filter(None, sentences))
+    return (" " if is_english_active() else "").join(filter(None, sentences))
 
 
-def too_few() -> str:
+def describe_suppression_reason() -> str:
     """Return the sentence explaining that a figure is withheld because it covers too few people."""
     return _("人太少，或者能拿它推出人太少的数，所以不写。")
 
 
-def amount(one: Definition, cell: Sum) -> str:
+def format_indicator_value(one: IndicatorDefinition, cell: IndicatorCell) -> str:
     """Format an indicator's value as minutes or as a percentage."""
-    return _("%(n)s 分钟") % {"n": cell.figure} if one.shape is Shape.MEDIAN else f"{cell.figure}%"
+    return _("%(n)s 分钟") % {"n": cell.figure} if one.shape is Aggregation.MEDIAN else f"{cell.figure}%"
 
 
 @dataclass
-class Told:
+class IndicatorText:
     """The display texts of one indicator for one place."""
 
-    book: Book
-    one: Definition
+    book: IndicatorHistory
+    one: IndicatorDefinition
     place: str
 
     @cached_property
-    def count(self) -> Count | None:
+    def count(self) -> IndicatorCount | None:
         """Return the indicator's current stored count."""
         return self.book.find_current_count(self.one)
 
@@ -63,7 +63,7 @@ class Told:
         return self.book.compute_suppressed_places(self.one, self.count) if self.count else set()
 
     @cached_property
-    def cell(self) -> Sum | None:
+    def cell(self) -> IndicatorCell | None:
         """Return the place's sums, or None if there is nothing to count or they are withheld."""
         return self.count[self.place] if self.count and self.count[self.place].n and not self.withheld else None
 
@@ -77,8 +77,8 @@ class Told:
         """Return the indicator's value as a sentence, or the reason why there is none."""
         if self.cell:
             return str(self.one.sentence) % {"n": self.cell.figure}
-        unasked = _("最近一年没有问。") if self.one.shape is Shape.ASKED else _("还没有数过。")
-        why = unasked if not self.count else too_few() if self.withheld else self.one.nobody
+        unasked = _("最近一年没有问。") if self.one.shape is Aggregation.ASKED else _("还没有数过。")
+        why = unasked if not self.count else describe_suppression_reason() if self.withheld else self.one.nobody
         return _("%(title)s：%(words)s") % {"title": self.one.title, "words": why}
 
     @property
@@ -103,12 +103,15 @@ class Told:
     @property
     def brief(self) -> str:
         """Return the indicator's sentence followed by the number of non-responses."""
-        return joined([self.sentence, self.silent])
+        return join_sentences([self.sentence, self.silent])
 
     @property
-    def caveats(self) -> list[Told]:
+    def caveats(self) -> list[IndicatorText]:
         """List the other indicators that qualify this one and have something to report."""
-        others = (Told(self.book, one, self.place) for one in definitions.list_caveats(self.one, self.book.month))
+        others = (
+            IndicatorText(self.book, one, self.place)
+            for one in definitions.list_caveat_indicators(self.one, self.book.month)
+        )
         return [told for told in others if told.cell or told.silent]
 
     @property
@@ -116,7 +119,10 @@ class Told:
         """Return a sentence on the period that the count covers."""
         if self.count is None:
             return ""
-        first, last = map(_day if self.one.shape is Shape.ASKED else month_name, (self.count.first, self.count.last))
+        first, last = map(
+            _format_full_date if self.one.shape is Aggregation.ASKED else format_year_month,
+            (self.count.first, self.count.last),
+        )
         if first == last:
             return _("数的是 %(month)s。") % {"month": last}
         return _("从 %(first)s到 %(last)s。") % {"first": first, "last": last}
@@ -132,7 +138,7 @@ class Told:
     @property
     def ground(self) -> str:
         """Return the context always shown with a figure: base, non-responses, period, error and last year."""
-        return joined([self.of, self.silent, self.days, self.doubt, self.before or self._no_earlier])
+        return join_sentences([self.of, self.silent, self.days, self.doubt, self.before or self._no_earlier])
 
     @property
     def _no_earlier(self) -> str:
@@ -146,36 +152,38 @@ class Told:
             return ""
         if then.version != self.one.version:
             return _("数法改过，不和以前的比。")
-        facts = {"when": month_name(then.month), "n": amount(self.one, then[self.place])}
+        facts = {"when": format_year_month(then.month), "n": format_indicator_value(self.one, then[self.place])}
         said = [_("%(when)s是 %(n)s。") % facts]
         if now and self.cell and self.book.has_boundary_changed(self.place, now, then):
             said.append(_("那以后这里的范围或者人口变了很多，两个数不能比。"))
         elif self.cell and self.one.chance:
             verdicts = (_("差别可能只是碰巧。"), _("现在高了，不是碰巧。"), _("现在低了，不是碰巧。"))
             said.append(verdicts[self.cell.compare_significantly(then[self.place])])
-        return joined(said)
+        return join_sentences(said)
 
     @property
     def written(self) -> str:
         """Describe how many answers were entered by staff, and how many arrived in bursts."""
-        cell = self.cell or Sum()
+        cell = self.cell or IndicatorCell()
         noted = _("%(n)s%% 的回答是工作人员替本人记的。") % {"n": Rate(cell.noted, cell.n).percent}
         rushed = _("有 %(n)s 份是一小时里连着进来的，出自同一位工作人员或者同一个社区。") % {"n": cell.rushed}
-        return joined([noted if cell.noted else "", rushed if cell.rushed else ""])
+        return join_sentences([noted if cell.noted else "", rushed if cell.rushed else ""])
 
     @cached_property
     def cautions(self) -> str:
         """Return the data-quality warnings: staff-entered answers, their bias and any later recount."""
         return (
-            joined([self.written, *self._list_bias_and_recount_notes(self.count, self.cell)])
+            join_sentences([self.written, *self._list_bias_and_recount_notes(self.count, self.cell)])
             if self.count and self.cell
             else ""
         )
 
-    def _list_bias_and_recount_notes(self, count: Count, cell: Sum) -> Iterator[str]:
+    def _list_bias_and_recount_notes(self, count: IndicatorCount, cell: IndicatorCell) -> Iterator[str]:
         noted, own = Rate(cell.noted_good, cell.noted), Rate(cell.good - cell.noted_good, cell.n - cell.noted)
         # Compare the two groups only if no count in either is small enough to identify somebody.
-        if all(it.n and not (0 < it.good < LEAST or 0 < it.n - it.good < LEAST) for it in (noted, own)):
+        if all(
+            it.n and not (0 < it.good < MIN_SAMPLE_SIZE or 0 < it.n - it.good < MIN_SAMPLE_SIZE) for it in (noted, own)
+        ):
             yield _("替记的回答里是 %(noted)s%%，其余的是 %(own)s%%。") % {"noted": noted.percent, "own": own.percent}
         again = count.again
         if (
@@ -184,7 +192,10 @@ class Told:
             and self.place not in self.book.compute_suppressed_places(self.one, again)
         ):
             # No counts: their difference would tell of the one person whose record changed.
-            facts = {"day": short_day(local_day(again.at)), "n": amount(self.one, again[self.place])}
+            facts = {
+                "day": format_short_date(to_local_date(again.at)),
+                "n": format_indicator_value(self.one, again[self.place]),
+            }
             yield (
                 _("记录后来改过，%(day)s重数是 %(n)s。") % facts if again[self.place].n else _("这些记录后来都没有了。")
             )
@@ -192,25 +203,25 @@ class Told:
 
 
 @dataclass(frozen=True)
-class Part:
+class IndicatorSection:
     """One distance or outcome, with its lead indicator and its other indicators."""
 
     key: str
     title: Text
-    lead: Told
-    others: list[Told]
+    lead: IndicatorText
+    others: list[IndicatorText]
 
     @property
     def caveats(self) -> str:
         """Return the sentences that must be printed with the section's lead indicator."""
-        return joined([told.brief for told in self.lead.caveats])
+        return join_sentences([told.brief for told in self.lead.caveats])
 
 
-def parts(book: Book, place: str) -> list[Part]:
+def list_indicator_sections(book: IndicatorHistory, place: str) -> list[IndicatorSection]:
     """List the sections for the distances and outcomes that at least one app measures."""
-    found, every = [], definitions.holding(book.month)
+    found, every = [], definitions.list_indicators_in_force(book.month)
     for key, title in (DISTANCES | OUTCOMES).items():
         those = sorted((one for one in every if one.heading == key), key=lambda one: not one.lead)
-        if told := [Told(book, one, place) for one in those]:
-            found.append(Part(key, title, told[0], told[1:]))
+        if told := [IndicatorText(book, one, place) for one in those]:
+            found.append(IndicatorSection(key, title, told[0], told[1:]))
     return found

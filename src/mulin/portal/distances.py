@@ -19,27 +19,34 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core import gate, measuring, news
 from mulin.core.exports import NOBODY
-from mulin.core.language import in_english
-from mulin.core.measured import LANDLESS, NEWCOMERS, Book, Count, Sum
-from mulin.core.pages import Request, page
-from mulin.core.pdf_response import as_pdf
+from mulin.core.language import is_english_active
+from mulin.core.measured import LANDLESS, NEWCOMERS, IndicatorCell, IndicatorCount, IndicatorHistory
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.pdf_response import render_pdf_response
 from mulin.core.places.models import Estate, Place
-from mulin.core.places.queries import community_title, duty_phone
-from mulin.core.practices.state import get_switches
+from mulin.core.places.queries import choose_duty_phone, get_community_title
+from mulin.core.practices.state import get_feature_switches
 from mulin.core.records import definitions, figures
-from mulin.core.records.definitions import DISTANCES, Case, Definition, Shape, Span
+from mulin.core.records.definitions import DISTANCES, Aggregation, IndicatorDefinition, MonthRange, Observation
 from mulin.core.records.models import Measured, Thread
-from mulin.core.records.queries import latest_day
+from mulin.core.records.queries import find_latest_sealed_day
 from mulin.engines.typeset import Block, Heading, Paragraph, Point, Points, Poster
-from mulin.portal.addresses import address
-from mulin.portal.distance_words import Part, Told, amount, joined, month_name, parts
-from mulin.portal.page_cache import cached_page
+from mulin.portal.addresses import get_thread_link
+from mulin.portal.distance_words import (
+    IndicatorSection,
+    IndicatorText,
+    format_indicator_value,
+    format_year_month,
+    join_sentences,
+    list_indicator_sections,
+)
+from mulin.portal.page_cache import cache_public_page
 
-ROWS = 20
-UNTOLD = "-"
+PAGE_SIZE = 20
+WITHHELD_MARK = "-"
 TITLE = gettext_lazy("我们离得有多近")
-NOBODY_TYPED = gettext_lazy("这些数是从记录里数出来、抽签问出来的。没有人能填一个数，也不排名次、不发奖。")
-APART = {
+METHOD_NOTE = gettext_lazy("这些数是从记录里数出来、抽签问出来的。没有人能填一个数，也不排名次、不发奖。")
+BREAKDOWN_LABELS = {
     measuring.VILLAGE: gettext_lazy("所有的村"),
     **dict(Estate.choices),
     NEWCOMERS: gettext_lazy("住了不到五年的人"),
@@ -47,24 +54,26 @@ APART = {
 }
 
 
-def _open(request: Request, key: str = "", *, series: bool = False) -> tuple[Book, Place, list[Definition]]:
+def _load_indicator_book(
+    request: Request, key: str = "", *, series: bool = False
+) -> tuple[IndicatorHistory, Place, list[IndicatorDefinition]]:
     """Load the latest stored month for the requested place, with all indicators or one; else raise 404."""
-    month = measuring.latest(timezone.localdate())
-    wanted = [one for one in definitions.holding(month) if key in {"", one.key}] if month else []
+    month = measuring.find_latest_stored_month(timezone.localdate())
+    wanted = [one for one in definitions.list_indicators_in_force(month) if key in {"", one.key}] if month else []
     if month is None or not wanted:
         raise Http404
-    beside = definitions.list_caveats(wanted[0], month) if key else []
-    book, path = Book(month, [*wanted, *beside], series=series), request.GET.get("place", "")
+    beside = definitions.list_caveat_indicators(wanted[0], month) if key else []
+    book, path = IndicatorHistory(month, [*wanted, *beside], series=series), request.GET.get("place", "")
     place = next((one for one in (book.top, *book.communities) if path in {"", one.path}), None)
     if place is None:
         raise Http404
     return book, place, wanted
 
 
-def _door(request: Request, told: Told, place: Place) -> tuple[str, str] | None:
+def _find_follow_up_link(request: Request, told: IndicatorText, place: Place) -> tuple[str, str] | None:
     """Return a link to act on an indicator; residents get the list of buildings that miss out, if any do."""
     for door in told.one.doors:
-        if not get_switches().is_enabled_for(door.name, request.viewer, place.path):
+        if not get_feature_switches().is_enabled_for(door.name, request.viewer, place.path):
             continue
         if not door.verb and told.one.rows == "buildings" and told.cell and told.cell.good < told.cell.n:
             return f"{reverse('distance-rows', args=[told.one.key])}?place={place.path}", _("看还差哪些楼")
@@ -74,76 +83,91 @@ def _door(request: Request, told: Told, place: Place) -> tuple[str, str] | None:
     return None
 
 
-@page(everybody=True)
-@cached_page
-def distances(request: Request) -> HttpResponse:
+@declare_page_access(everybody=True)
+@cache_public_page
+def show_indicator_overview(request: Request) -> HttpResponse:
     """Show the eight lead indicators of the sub-district or one community."""
-    context: dict[str, object] = {"title": TITLE, "nobody_typed": NOBODY_TYPED}
+    context: dict[str, object] = {"title": TITLE, "nobody_typed": METHOD_NOTE}
     if Measured.objects.filter(month__lt=timezone.localdate().replace(day=1)).exists():
-        book, place, _wanted = _open(request)
-        shown = [(one, _door(request, one.lead, place)) for one in parts(book, place.path)]
+        book, place, _wanted = _load_indicator_book(request)
+        shown = [
+            (one, _find_follow_up_link(request, one.lead, place)) for one in list_indicator_sections(book, place.path)
+        ]
         halves = [
             (_("四个距离：从记录里数的"), [pair for pair in shown if pair[0].key in DISTANCES]),
             (_("四样感受：一年问一次的"), [pair for pair in shown if pair[0].key not in DISTANCES]),
         ]
-        context |= {"book": book, "place": place, "halves": halves, "month": month_name(book.month)}
+        context |= {"book": book, "place": place, "halves": halves, "month": format_year_month(book.month)}
     return render(request, "portal/distances.html", context)
 
 
-def _cells(one: Definition, cell: Sum, *, told: bool) -> list[str]:
+def _format_value_cells(one: IndicatorDefinition, cell: IndicatorCell, *, told: bool) -> list[str]:
     if not told or not cell.n:
-        return [str(one.nobody) if told else UNTOLD, ""]
-    return [amount(one, cell), str(cell.n) if one.shape is Shape.MEDIAN else f"{cell.good} / {cell.n}"]
+        return [str(one.nobody) if told else WITHHELD_MARK, ""]
+    return [
+        format_indicator_value(one, cell),
+        str(cell.n) if one.shape is Aggregation.MEDIAN else f"{cell.good} / {cell.n}",
+    ]
 
 
-def _months(book: Book, one: Definition, place: str) -> Iterator[list[str]]:
+def _list_monthly_rows(book: IndicatorHistory, one: IndicatorDefinition, place: str) -> Iterator[list[str]]:
     """Yield an indicator's rows by month, marking years without a survey and changes of method."""
     year, version = book.month.year, one.version
     for count, told in book.list_monthly_counts(one, place):
-        if one.shape is Shape.ASKED:
+        if one.shape is Aggregation.ASKED:
             yield from ([str(gap), _("没有问"), ""] for gap in range(year, count.month.year, -1))
             year = count.month.year - 1
         if count.version != version:
             version = count.version
             yield [_("以下是另一种数法（第 %(n)s 版）") % {"n": version}, "", ""]
-        cells, again = _cells(one, count[place], told=told), count.again
+        cells, again = _format_value_cells(one, count[place], told=told), count.again
         if told and again and again[place].n and again[place].figure != count[place].figure:
-            said = _("（后来重数是 %(n)s）") % {"n": amount(one, again[place])}
+            said = _("（后来重数是 %(n)s）") % {"n": format_indicator_value(one, again[place])}
             cells[0] += "" if place in book.compute_suppressed_places(one, again) else said
-        yield [month_name(count.month), *cells]
+        yield [format_year_month(count.month), *cells]
 
 
-def _beside(told: Told, count: Count, place: str) -> list[str]:
+def _format_comparison_cells(told: IndicatorText, count: IndicatorCount, place: str) -> list[str]:
     one, cell, shown = told.one, count[place], place not in told.hidden
     verdicts = (_("看不出差别"), _("高一些，不是碰巧"), _("低一些，不是碰巧"))
     verdict = verdicts[cell.compare_significantly(count[told.book.top.path])] if shown and cell.n else ""
-    return [*_cells(one, cell, told=shown), *[verdict] * one.chance]
+    return [*_format_value_cells(one, cell, told=shown), *[verdict] * one.chance]
 
 
-@page(everybody=True)
-def distance(request: Request, key: str) -> HttpResponse:
+@declare_page_access(everybody=True)
+def show_indicator_detail(request: Request, key: str) -> HttpResponse:
     """Show one indicator's method and history, and for the sub-district its breakdown by community and estate."""
-    book, place, (one,) = _open(request, key, series=True)
-    told, heads = Told(book, one, place.path), [_("多少"), _("几个里的几个")]
-    tables = [(_("以前的数"), [_("什么时候"), *heads], list(_months(book, one, place.path)))]
+    book, place, (one,) = _load_indicator_book(request, key, series=True)
+    told, heads = IndicatorText(book, one, place.path), [_("多少"), _("几个里的几个")]
+    tables = [(_("以前的数"), [_("什么时候"), *heads], list(_list_monthly_rows(book, one, place.path)))]
     if (count := told.count) and place == book.top:
         heads = [_("哪里"), *heads, *[_("和全街道比")] * one.chance]
-        apart = [[str(title), *_beside(told, count, name)] for name, title in APART.items() if name in count.cells]
-        homes = [[home.title, *_beside(told, count, home.path)] for home in book.communities]
+        apart = [
+            [str(title), *_format_comparison_cells(told, count, name)]
+            for name, title in BREAKDOWN_LABELS.items()
+            if name in count.cells
+        ]
+        homes = [[home.title, *_format_comparison_cells(told, count, home.path)] for home in book.communities]
         tables[:0] = [(_("各社区，从北到南"), heads, homes), (_("分开看"), heads, apart)]
     shown = [
-        (*head, [row for row in lines if row[1] != UNTOLD], [row[0] for row in lines if row[1] == UNTOLD])
+        (*head, [row for row in lines if row[1] != WITHHELD_MARK], [row[0] for row in lines if row[1] == WITHHELD_MARK])
         for *head, lines in tables
     ]
-    context = {"title": TITLE, "told": told, "place": place, "door": _door(request, told, place), "tables": shown}
+    context = {
+        "title": TITLE,
+        "told": told,
+        "place": place,
+        "door": _find_follow_up_link(request, told, place),
+        "tables": shown,
+    }
     if count and count.number:
         context["survey"] = reverse("surveys:survey", args=[count.number])
     return render(request, "portal/distance.html", context)
 
 
-def _threads(request: Request, cases: list[Case]) -> list[tuple[str, str, str, str]]:
+def _build_thread_case_rows(request: Request, cases: list[Observation]) -> list[tuple[str, str, str, str]]:
     rows = Thread.objects.filter(number__in=[case.number for case in cases])
-    seen = {row.number: row for row in gate.visible(rows, request.viewer, "list")}
+    seen = {row.number: row for row in gate.filter_visible(rows, request.viewer, "list")}
     found = []
     for case in cases:
         verdict, row = (
@@ -152,16 +176,18 @@ def _threads(request: Request, cases: list[Case]) -> list[tuple[str, str, str, s
         )
         verdict = _("%(verdict)s（重新来过的那一次）") % {"verdict": verdict} if case.again else verdict
         # A thread that the viewer may not see still gets a row, without its title or number.
-        found.append((row.title, address(row), row.number, verdict) if row else (_("一件不公开的事"), "", "", verdict))
+        found.append(
+            (row.title, get_thread_link(row), row.number, verdict) if row else (_("一件不公开的事"), "", "", verdict)
+        )
     return found
 
 
-def _buildings(sums: list[tuple[str, Counter[int | None]]]) -> list[tuple[str, str, str, str]]:
+def _build_building_case_rows(sums: list[tuple[str, Counter[int | None]]]) -> list[tuple[str, str, str, str]]:
     rows = Place.objects.filter(path__in=[path for path, _doors in sums]).select_related("parent")
     names = {row.path: f"{row.parent.title if row.parent else ''} {row.title}" for row in rows}
     return [
         (
-            f"{community_title(path)} {names[path]}",
+            f"{get_community_title(path)} {names[path]}",
             "",
             "",
             _("不在地图上") if doors[None] else f"{doors[1]} / {doors.total()}",
@@ -170,105 +196,121 @@ def _buildings(sums: list[tuple[str, Counter[int | None]]]) -> list[tuple[str, s
     ]
 
 
-@page(everybody=True)
-def rows(request: Request, key: str) -> HttpResponse:
+@declare_page_access(everybody=True)
+def list_indicator_cases(request: Request, key: str) -> HttpResponse:
     """Show the threads or buildings behind an indicator as now recorded, those that miss out first."""
-    book, place, (one,) = _open(request, key)
-    told, number = Told(book, one, place.path), request.GET.get("page")
+    book, place, (one,) = _load_indicator_book(request, key)
+    told, number = IndicatorText(book, one, place.path), request.GET.get("page")
     if key == "contact":  # its first version had a list; one by building would now show who asked
         return redirect(reverse("distance", args=[key], query={"place": place.path}))
     if not one.rows or told.count is None or told.withheld:
         raise Http404
-    span = Span(told.count.first, told.count.last, place.path)
+    span = MonthRange(told.count.first, told.count.last, place.path)
     cases = [case for case in Counter(one.count(span)).elements() if case.path.startswith(place.path)]
     if one.rows == "threads":
-        shown = Paginator(sorted(cases, key=lambda case: case.good != 0), ROWS).get_page(number)
-        context: dict[str, object] = {"page": shown, "rows": _threads(request, list(shown))}
+        shown = Paginator(sorted(cases, key=lambda case: case.good != 0), PAGE_SIZE).get_page(number)
+        context: dict[str, object] = {"page": shown, "rows": _build_thread_case_rows(request, list(shown))}
     else:
         doors: dict[str, Counter[int | None]] = defaultdict(Counter)
         for case in cases:
             doors[case.path][case.good] += 1
-        houses = Paginator(sorted(doors.items(), key=lambda pair: (not pair[1][0], pair[0])), ROWS).get_page(number)
-        context = {"page": houses, "rows": _buildings(list(houses))}
+        houses = Paginator(sorted(doors.items(), key=lambda pair: (not pair[1][0], pair[0])), PAGE_SIZE).get_page(
+            number
+        )
+        context = {"page": houses, "rows": _build_building_case_rows(list(houses))}
     now = {"n": sum(case.good is not None for case in cases), "good": sum(case.good or 0 for case in cases)}
     context |= {"told": told, "place": place, "now": str(one.of) % now}
     return render(request, "portal/distance_rows.html", context)
 
 
-def _wall(eight: list[Part]) -> Iterator[Block]:
+def _build_poster_blocks(eight: list[IndicatorSection]) -> Iterator[Block]:
     """Yield the poster's blocks; notes common to the four outcomes appear once, so the print stays large."""
     counted = [(part.lead, part.caveats) for part in eight if part.key in DISTANCES]
     yield Points(
-        [Point(it.sentence, joined([it.of, it.silent, it.days, it.before, it.cautions, more])) for it, more in counted]
+        [
+            Point(it.sentence, join_sentences([it.of, it.silent, it.days, it.before, it.cautions, more]))
+            for it, more in counted
+        ]
     )
     asked = [part.lead for part in eight if part.key not in DISTANCES]
     yield Heading(_("四样感受：一年问一次的"))
     if same := next((one for one in asked if one.cell), None):
-        yield Points([Point(one.sentence, joined([one.of, one.doubt, one.before])) for one in asked])
+        yield Points([Point(one.sentence, join_sentences([one.of, one.doubt, one.before])) for one in asked])
         yield Heading(_("怎么数的"))
         yield Paragraph(
-            joined([same.days, same.silent, *(it.sentence for it in same.caveats), same.written, str(NOBODY_TYPED)])
+            join_sentences(
+                [same.days, same.silent, *(it.sentence for it in same.caveats), same.written, str(METHOD_NOTE)]
+            )
         )
     else:
-        yield Paragraph(joined([*(one.sentence for one in asked), str(NOBODY_TYPED)]))
+        yield Paragraph(join_sentences([*(one.sentence for one in asked), str(METHOD_NOTE)]))
 
 
-@page(everybody=True)
-def sheet(request: Request) -> HttpResponse:
+@declare_page_access(everybody=True)
+def download_indicator_poster(request: Request) -> HttpResponse:
     """Return the eight lead indicators as a one-page A3 poster."""
-    book, place, _wanted = _open(request)
-    day = latest_day()
+    book, place, _wanted = _load_indicator_book(request)
+    day = find_latest_sealed_day()
     poster = Poster(
         community=place.title,
-        kind=month_name(book.month),
+        kind=format_year_month(book.month),
         title=str(TITLE),
-        blocks=list(_wall(parts(book, place.path))),
+        blocks=list(_build_poster_blocks(list_indicator_sections(book, place.path))),
         day=timezone.localdate(),
-        phone=duty_phone(place, book.top),
+        phone=choose_duty_phone(place, book.top),
         link=request.build_absolute_uri(f"{reverse('distances')}?place={place.path}"),
         scan=_("怎么数的"),
         day_code=day.code if day else "",
         paper="A3",
         dense=True,
-        english=in_english(),
+        english=is_english_active(),
     )
-    return as_pdf(
+    return render_pdf_response(
         "poster", poster, file=f"distances-{place.code}-{book.month:%Y-%m}", place_path=place.path, discloses=NOBODY
     )
 
 
-def _pieces(span: news.Span) -> Iterator[news.Piece]:
+def _build_yearly_indicator_story(span: news.NewsPeriod) -> Iterator[news.Story]:
     """Yield the yearly indicators story for the first newspaper issue after December's count was stored."""
     kept = Measured.objects.filter(month__month=12, turn=0, counted_at__gt=span.since, counted_at__lte=span.until)
     if month := kept.order_by("-month").values_list("month", flat=True).first():
-        eight = parts(Book(month, definitions.holding(month)), span.path)
+        eight = list_indicator_sections(IndicatorHistory(month, definitions.list_indicators_in_force(month)), span.path)
         if any(part.lead.cell for part in eight):
             once = {*DISTANCES, eight[-1].key}  # the four outcomes have their caveats in common
-            said = (joined([it.lead.sentence, it.lead.ground, it.caveats * (it.key in once)]) for it in eight)
-            yield news.Piece(
+            said = (join_sentences([it.lead.sentence, it.lead.ground, it.caveats * (it.key in once)]) for it in eight)
+            yield news.Story(
                 key=f"distances:{month.year}",
                 section=news.DEEDS,
                 title=f"{month.year}年，{TITLE}",
-                text=(*said, joined([eight[-1].lead.written, str(NOBODY_TYPED)])),  # the same for all four outcomes
+                text=(
+                    *said,
+                    join_sentences([eight[-1].lead.written, str(METHOD_NOTE)]),
+                ),  # the same for all four outcomes
                 weight=8,
                 place_path=span.path,
                 link=f"{reverse('distances')}?place={span.path}",
             )
 
 
-def _quoted(key: str, place: str, _since: date, until: date) -> int | None:
+def _get_stored_indicator_value(key: str, place: str, _since: date, until: date) -> int | None:
     """Return an indicator's stored value for the last month that had ended by a given day, or None."""
-    month = measuring.latest(min(until + timedelta(days=1), timezone.localdate()))
-    wanted = [one for one in definitions.holding(month) if one.key == key] if month else []
-    cell = Told(Book(month, wanted), wanted[0], place).cell if month and wanted else None
+    month = measuring.find_latest_stored_month(min(until + timedelta(days=1), timezone.localdate()))
+    wanted = [one for one in definitions.list_indicators_in_force(month) if one.key == key] if month else []
+    cell = IndicatorText(IndicatorHistory(month, wanted), wanted[0], place).cell if month and wanted else None
     return cell.figure if cell else None
 
 
-def register() -> None:
+def register_indicators() -> None:
     """Offer the indicators to the newspaper and to quoting texts; the apps have defined them by now."""
-    measuring.register()
-    news.register("distances", _pieces)
-    for one in definitions.holding(date.max):
-        unit = gettext_lazy("（到上个月底）") if one.shape is Shape.MEDIAN else gettext_lazy("（百分之几，到上个月底）")
+    measuring.register_indicator_job()
+    news.register("distances", _build_yearly_indicator_story)
+    for one in definitions.list_indicators_in_force(date.max):
+        unit = (
+            gettext_lazy("（到上个月底）")
+            if one.shape is Aggregation.MEDIAN
+            else gettext_lazy("（百分之几，到上个月底）")
+        )
         title = format_lazy("{}{}", one.title, unit)
-        figures.register(figures.Figure(f"distance-{one.key}", title, partial(_quoted, one.key)))
+        figures.register(
+            figures.QuotableFigure(f"distance-{one.key}", title, partial(_get_stored_indicator_value, one.key))
+        )

@@ -20,77 +20,87 @@ from django.utils.translation import get_language, override
 
 from mulin.core.pages import SignedOut
 from mulin.core.places.queries import HOTLINE
-from mulin.core.records.locking import causes, passing
-from mulin.portal.filing import filings
-from mulin.portal.frame import duty_without_database
-from mulin.portal.preferences import language_of, size_of
-from mulin.portal.unsent_files import RECORDING, holds_file, pack_files, restore_files
+from mulin.core.records.locking import is_transient_error, iter_exception_chain
+from mulin.portal.filing import list_site_filing_numbers
+from mulin.portal.frame import get_last_known_site_contact
+from mulin.portal.preferences import get_text_size, get_visitor_language
+from mulin.portal.unsent_files import RECORDING, is_carried_file_field, pack_uploads_for_resend, restore_carried_uploads
 
 SECRET_NAMES = re.compile(r"csrf|pass|pin|token|secret|otp|code", re.IGNORECASE)
 
-PLAIN = re.compile(r"[\x21-\x7e]{0,40}")  # a choice, a day, a key of the form: nothing one would want to read again
+TRIVIAL_VALUE = re.compile(
+    r"[\x21-\x7e]{0,40}"
+)  # a choice, a day, a key of the form: nothing one would want to read again
 Facts = dict[str, object]
 
-NO_ROOM = {errno.ENOSPC, errno.EDQUOT, errno.EFBIG}
+DISK_FULL_ERRNOS = {errno.ENOSPC, errno.EDQUOT, errno.EFBIG}
 PG_NO_ROOM = "53100"  # disk_full, by the standard's own number
 PG_GROWS = {"mdextend", "mdzeroextend"}  # where PostgreSQL makes a table longer; a quota has no number of its own there
 
 
-def typed(request: HttpRequest) -> list[str]:
+def list_submitted_texts(request: HttpRequest) -> list[str]:
     """List the texts that the visitor submitted, without secrets."""
-    return [value for name, value in _carried(request) if name != "key" and value.strip() and not holds_file(name)]
+    return [
+        value
+        for name, value in _list_submitted_fields(request)
+        if name != "key" and value.strip() and not is_carried_file_field(name)
+    ]
 
 
-def _readable(fields: list[tuple[str, str]]) -> list[str]:
+def _filter_readable_values(fields: list[tuple[str, str]]) -> list[str]:
     """Return the submitted values worth showing again, without short codes or files."""
-    return [value for name, value in fields if not PLAIN.fullmatch(value.strip()) and not holds_file(name)]
+    return [
+        value
+        for name, value in fields
+        if not TRIVIAL_VALUE.fullmatch(value.strip()) and not is_carried_file_field(name)
+    ]
 
 
-def _carried(request: HttpRequest) -> list[tuple[str, str]]:
+def _list_submitted_fields(request: HttpRequest) -> list[tuple[str, str]]:
     """List the posted fields and their values, without secrets and uploaded files."""
     return [
         (name, str(value)) for name, values in request.POST.lists() if not SECRET_NAMES.search(name) for value in values
     ]
 
 
-def _words(request: HttpRequest) -> Facts:
-    return {"typed": typed(request)}
+def _build_typed_text_context(request: HttpRequest) -> Facts:
+    return {"typed": list_submitted_texts(request)}
 
 
-class _Token(CsrfViewMiddleware):
+class _SilentCsrfCheck(CsrfViewMiddleware):
     """A CSRF check that logs nothing when it rejects a request."""
 
     def _reject(self, request: HttpRequest, reason: str) -> HttpResponse:  # noqa: ARG002
         return HttpResponse(status=403)
 
 
-def resendable(request: HttpRequest) -> Facts:
+def build_resend_context(request: HttpRequest) -> Facts:
     """Build the context with which an error page can resubmit the same form in one click.
 
     There is no button if the CSRF check fails: another site's form would pass for the visitor's own.
     """
-    guard = _Token(server_error)
+    guard = _SilentCsrfCheck(handle_server_error)
     guard.process_request(request)
-    if request.method != "POST" or guard.process_view(request, server_error, (), {}) is not None:
-        return _words(request)
-    fields = _carried(request)
+    if request.method != "POST" or guard.process_view(request, handle_server_error, (), {}) is not None:
+        return _build_typed_text_context(request)
+    fields = _list_submitted_fields(request)
     dropped = {name for name in request.POST if SECRET_NAMES.search(name)} - {"csrfmiddlewaretoken"}
     return {
         "fields": fields,
-        "typed": _readable(fields),
+        "typed": _filter_readable_values(fields),
         "left_out": any(request.POST[name] for name in dropped),
         "once": bool(request.POST.get("key")),
         "csrf_token": get_token(request),
     }
 
 
-def _resendable_with_files(request: HttpRequest) -> Facts:
+def _build_resend_context_with_files(request: HttpRequest) -> Facts:
     """Build the context for resubmitting a form, with the photos and recording that the page can carry."""
-    restore_files(request)  # the fault may have come before the middleware did it
-    facts = resendable(request)
+    restore_carried_uploads(request)  # the fault may have come before the middleware did it
+    facts = build_resend_context(request)
     if not isinstance(fields := facts.get("fields"), list):
         return facts
-    packed = pack_files(request)
+    packed = pack_uploads_for_resend(request)
     return facts | {
         "fields": fields + packed.hidden,
         "recording_kept": RECORDING in packed.kept,
@@ -99,53 +109,53 @@ def _resendable_with_files(request: HttpRequest) -> Facts:
     }
 
 
-def bad_request(request: HttpRequest, exception: Exception) -> HttpResponse:
+def handle_bad_request(request: HttpRequest, exception: Exception) -> HttpResponse:
     """Return a 400 page, or 413 for too large a request; a transient database failure gets the server error page."""
-    if passing(exception):
-        return server_error(request)
+    if is_transient_error(exception):
+        return handle_server_error(request)
     if isinstance(exception, RequestDataTooBig | TooManyFieldsSent | TooManyFilesSent):
-        return too_large(request)
-    return _bare(request, "errors/400.html", 400)
+        return render_too_large_page(request)
+    return _render_without_database(request, "errors/400.html", 400)
 
 
-def too_large(request: HttpRequest, **kept: object) -> HttpResponse:
+def render_too_large_page(request: HttpRequest, **kept: object) -> HttpResponse:
     """Return the 413 page, with the form's fields if they could be read."""
     response = render(request, "errors/413.html", kept, status=413)
     response["Cache-Control"] = "private, no-store"
     return response
 
 
-def csrf(request: HttpRequest, reason: str = "") -> HttpResponse:  # noqa: ARG001
+def handle_csrf_failure(request: HttpRequest, reason: str = "") -> HttpResponse:  # noqa: ARG001
     """Return the 403 page for an expired form or disabled cookies, showing what the visitor typed."""
-    context = {"typed": typed(request), "back": _page_before(request)}
+    context = {"typed": list_submitted_texts(request), "back": _get_safe_referer(request)}
     return render(request, "errors/csrf.html", context, status=403)
 
 
-def _page_before(request: HttpRequest) -> str:
+def _get_safe_referer(request: HttpRequest) -> str:
     """Return the referring URL if it is on this site, else the request's own path."""
     before = request.headers.get("Referer", "")
     ours = url_has_allowed_host_and_scheme(before, {request.get_host()}, require_https=request.is_secure())
     return before if ours else request.path
 
 
-def forbidden(request: HttpRequest, exception: Exception) -> HttpResponse:  # noqa: ARG001
+def handle_forbidden(request: HttpRequest, exception: Exception) -> HttpResponse:  # noqa: ARG001
     """Return the 403 page."""
     return render(request, "errors/403.html", status=403)
 
 
-def not_found(request: HttpRequest, exception: Exception) -> HttpResponse:
+def handle_not_found(request: HttpRequest, exception: Exception) -> HttpResponse:
     """Return the 404 page, the same for hidden and missing things, or the page for an expired session."""
     if isinstance(exception, SignedOut):
-        return _signed_out(request)
+        return _render_signed_out_page(request)
     return render(request, "errors/404.html", status=404)
 
 
-def _signed_out(request: HttpRequest) -> HttpResponse:
+def _render_signed_out_page(request: HttpRequest) -> HttpResponse:
     """Return the page for a session that expired mid-form; draft.js restores the input from the browser tab."""
-    before, fields = urlsplit(_page_before(request)), _carried(request)
+    before, fields = urlsplit(_get_safe_referer(request)), _list_submitted_fields(request)
     back = f"{before.path}?{before.query}" if before.query else before.path
     context = {
-        "typed": _readable(fields),
+        "typed": _filter_readable_values(fields),
         "door": f"{settings.LOGIN_URL}?{urlencode({'next': back})}",
         "unsent": json.dumps({"action": request.path, "values": fields}),
         "files": bool(request.FILES),
@@ -155,33 +165,41 @@ def _signed_out(request: HttpRequest) -> HttpResponse:
     return response
 
 
-def server_error(request: HttpRequest) -> HttpResponse:
+def handle_server_error(request: HttpRequest) -> HttpResponse:
     """Return a 500 page without using the database: 507 if the disk is full, 503 if the database is down."""
     fault = sys.exc_info()[1]
-    if any(map(no_room, causes(fault))):
-        return _bare(request, "errors/507.html", 507, **_if_readable(_words, request))
-    if fault is not None and passing(fault):
-        with override(language_of(request)):  # a session that cannot be saved fails outside PreferencesMiddleware
-            response = _bare(request, "errors/503.html", 503, **_if_readable(_resendable_with_files, request))
+    if any(map(is_disk_full_error, iter_exception_chain(fault))):
+        return _render_without_database(
+            request, "errors/507.html", 507, **_read_context_or_empty(_build_typed_text_context, request)
+        )
+    if fault is not None and is_transient_error(fault):
+        with override(
+            get_visitor_language(request)
+        ):  # a session that cannot be saved fails outside PreferencesMiddleware
+            response = _render_without_database(
+                request, "errors/503.html", 503, **_read_context_or_empty(_build_resend_context_with_files, request)
+            )
         response["Retry-After"] = "60"
         return response
-    return _bare(request, "errors/500.html", 500, **_if_readable(_words, request))
+    return _render_without_database(
+        request, "errors/500.html", 500, **_read_context_or_empty(_build_typed_text_context, request)
+    )
 
 
-def no_room(fault: BaseException) -> bool:
+def is_disk_full_error(fault: BaseException) -> bool:
     """Return whether an OS, SQLite or PostgreSQL error means that a disk or quota is full."""
     if isinstance(fault, OSError):
-        return fault.errno in NO_ROOM
-    if getattr(fault, "sqlstate", "") == PG_NO_ROOM or _function_of_postgres(fault) in PG_GROWS:
+        return fault.errno in DISK_FULL_ERRNOS
+    if getattr(fault, "sqlstate", "") == PG_NO_ROOM or _get_postgres_source_function(fault) in PG_GROWS:
         return True
     return str(getattr(fault, "sqlite_errorname", "")).startswith(("SQLITE_FULL", "SQLITE_IOERR_WRITE"))
 
 
-def _function_of_postgres(fault: BaseException) -> str:
+def _get_postgres_source_function(fault: BaseException) -> str:
     return str(getattr(getattr(fault, "diag", None), "source_function", None) or "")
 
 
-def _if_readable(read: Callable[[HttpRequest], Facts], request: HttpRequest) -> Facts:
+def _read_context_or_empty(read: Callable[[HttpRequest], Facts], request: HttpRequest) -> Facts:
     """Build an error page's context from the request, or return nothing if the request cannot be read."""
     try:
         return read(request)
@@ -189,16 +207,16 @@ def _if_readable(read: Callable[[HttpRequest], Facts], request: HttpRequest) -> 
         return {}
 
 
-def _bare(request: HttpRequest, template: str, status: int, **more: object) -> HttpResponse:
-    street = duty_without_database()
+def _render_without_database(request: HttpRequest, template: str, status: int, **more: object) -> HttpResponse:
+    street = get_last_known_site_contact()
     context = {
-        "size": size_of(request),
+        "size": get_text_size(request),
         "language": get_language(),
         "community": street.title(),
         "phone": street.phone,
         "hotline": HOTLINE,
         "bare": True,
-        "filings": filings(),
+        "filings": list_site_filing_numbers(),
         "number": getattr(request, "number", ""),
         "address": request.get_full_path(),
         **more,

@@ -9,16 +9,16 @@ from django.http import Http404, HttpResponse
 from django.shortcuts import render
 
 from mulin.core import gate
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
-from mulin.core.places.queries import asked_place
+from mulin.core.places.queries import clean_public_place_path
 from mulin.core.records import figures
-from mulin.portal.addresses import address
+from mulin.portal.addresses import get_thread_link
 
-ROWS, FIRST_YEAR, LAST_YEAR = 20, 2000, 2100
+PAGE_SIZE, FIRST_YEAR, LAST_YEAR = 20, 2000, 2100
 
 
-def _day(text: str) -> date:
+def _parse_day_or_404(text: str) -> date:
     try:
         day = date.fromisoformat(text)
     except ValueError as wrong:
@@ -28,18 +28,18 @@ def _day(text: str) -> date:
     return day
 
 
-@page(everybody=True)
-def figure(request: Request, key: str) -> HttpResponse:
+@declare_page_access(everybody=True)
+def show_quoted_figure(request: Request, key: str) -> HttpResponse:
     """Show one figure for a place and date range, with the threads behind it that the visitor may see."""
-    found, path = figures.named(key), asked_place(request.GET.get("place", ""))
+    found, path = figures.find_quotable_figure(key), clean_public_place_path(request.GET.get("place", ""))
     place = Place.objects.filter(path=path).first()
     if found is None or place is None:
         raise Http404
-    since, until = _day(request.GET.get("since", "")), _day(request.GET.get("until", ""))
+    since, until = _parse_day_or_404(request.GET.get("since", "")), _parse_day_or_404(request.GET.get("until", ""))
     rows = None
     if found.rows is not None:
-        threads = gate.visible(found.rows(path, since, until), request.viewer, "list")
-        rows = Paginator(threads.order_by("-opened_at", "-pk"), ROWS).get_page(request.GET.get("page"))
+        threads = gate.filter_visible(found.rows(path, since, until), request.viewer, "list")
+        rows = Paginator(threads.order_by("-opened_at", "-pk"), PAGE_SIZE).get_page(request.GET.get("page"))
     context = {
         "figure": found,
         "number": found.ask(path, since, until),
@@ -47,6 +47,6 @@ def figure(request: Request, key: str) -> HttpResponse:
         "since": since,
         "until": until,
         "page": rows,
-        "rows": [(row, address(row)) for row in rows or ()],
+        "rows": [(row, get_thread_link(row)) for row in rows or ()],
     }
     return render(request, "portal/figure.html", context)

@@ -15,10 +15,10 @@ from django.templatetags.static import static
 from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.charts import draw_sparkline
+from mulin.core.charts import render_sparkline
 from mulin.core.fields import DayField
-from mulin.core.pages import Request, page
-from mulin.core.submit import status
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.submit import get_form_status_code
 from mulin.core.workbench import Link, TimelineItem, build_due_cell
 from mulin.core.workbench.record_pages import ActionMenu
 from mulin.portal import charts
@@ -76,7 +76,7 @@ class SampleLine(forms.Form):
     line_words = forms.CharField(label=_("说了什么"), required=False, max_length=200)
 
 
-def _samples(request: Request) -> dict[str, Any]:
+def _build_component_samples(request: Request) -> dict[str, Any]:
     steps = [
         (_("收到了"), "11月18日", "done"),
         (_("派人了"), "11月19日", "done"),
@@ -104,18 +104,18 @@ def _samples(request: Request) -> dict[str, Any]:
         ],
         "nothing": [],
         "pages": [Paginator(range(90), 10).page(number) for number in (1, 4, 9)],
-        "bars": charts.bars(
+        "bars": charts.render_bar_chart(
             _("今年收到的话"),
             [(_("修修补补"), 128), (_("停车"), 64), (_("照应老人"), 40), (_("其他"), 0)],
             unit=_("句"),
         ),
-        "stacked": charts.stacked(
+        "stacked": charts.render_stacked_bar_chart(
             _("各社区办得怎样"),
             [_("解决了"), _("正在办"), _("没解决")],
             [(_("桂花新村"), [41, 9, 3]), (_("河头村"), [22, 12, 6])],
             unit=_("件"),
         ),
-        "spark": draw_sparkline(
+        "spark": render_sparkline(
             _("每月收到的话"), [12, 18, 9, 22, 30, 26, 31], says=_("从五月的 12 句到十一月的 31 句")
         ),
         "filters": SampleFilter(request.GET or None),
@@ -143,8 +143,8 @@ def _build_record_samples() -> dict[str, Any]:
     }
 
 
-@page(everybody=True, post=True)
-def gallery(request: Request) -> HttpResponse:
+@declare_page_access(everybody=True, post=True)
+def show_component_gallery(request: Request) -> HttpResponse:
     """Show every UI component; `?density=desk` shows them in the staff layout."""
     wrong = SampleForm({"words": gettext("楼道灯坏了三天")}, prefix="wrong")
     wrong.full_clean()
@@ -154,7 +154,7 @@ def gallery(request: Request) -> HttpResponse:
         return HttpResponseRedirect(request.get_full_path())
     desk = request.GET.get("density") == "desk"
     context = {
-        **_samples(request),
+        **_build_component_samples(request),
         **_build_record_samples(),
         "layout": "desk.html" if desk else "base.html",
         "desk": desk,
@@ -162,4 +162,4 @@ def gallery(request: Request) -> HttpResponse:
         "wrong": wrong,
         "draft": DRAFT,
     }
-    return render(request, "gallery.html", context, status=status(request))
+    return render(request, "gallery.html", context, status=get_form_status_code(request))

@@ -13,22 +13,22 @@ from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
 from mulin.core import group_posts
-from mulin.core.exports import NOBODY, as_download
+from mulin.core.exports import NOBODY, mark_as_download
 from mulin.core.group_posts import GroupPost
-from mulin.core.language import local, short_day
-from mulin.core.pages import Request, page
-from mulin.core.pdf_response import look_of, not_printed
-from mulin.core.places.queries import community_of, duty_phone, street
+from mulin.core.language import format_short_date, to_local_time
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.pdf_response import build_pdf_unavailable_response, find_print_theme
+from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
 from mulin.core.records.models import Thread
-from mulin.core.retelling import retold
-from mulin.core.workbench import choose_layout
+from mulin.core.retelling import translate_stored_text
+from mulin.core.workbench import choose_base_template
 from mulin.engines import typeset
 from mulin.engines.typeset.phone_picture import PPI
 from mulin.portal import addresses
 
 
 @dataclass(frozen=True)
-class Draft:
+class GroupPostDraft:
     """A WeChat group post with its sender and the URL it links to."""
 
     post: GroupPost
@@ -63,7 +63,7 @@ class Draft:
 
     def build_picture(self) -> typeset.PhonePicture:
         """Return the content of the post's picture, dated because it may be forwarded after things change."""
-        post, made = self.post, local(self.now)
+        post, made = self.post, to_local_time(self.now)
         return typeset.PhonePicture(
             community=self.community,
             kind=Truncator(post.kind).chars(24),
@@ -75,48 +75,57 @@ class Draft:
             foot=[
                 _("%(label)s：%(value)s") % {"label": _("电话"), "value": self.phone},
                 self.thread.number,
-                _("%(when)s 制图") % {"when": f"{short_day(made.date())} {made:%H:%M}"},
+                _("%(when)s 制图") % {"when": f"{format_short_date(made.date())} {made:%H:%M}"},
             ],
         )
 
 
 def _build_plain_post(thread: Thread, _now: datetime) -> list[GroupPost]:
     """Return the default post for a thread whose app has no builder: its public title and link."""
-    return [GroupPost(kind=addresses.kind(thread), title=retold(thread.title) or thread.number, call=_("看详情"))]
-
-
-def _list_drafts(request: Request, number: str) -> list[Draft]:
-    thread, now = get_object_or_404(Thread, number=number), timezone.now()
-    path = addresses.find_public_page(thread)
-    posts = list((group_posts.get_builder(thread.kind) or _build_plain_post)(thread, now)) if path else []
-    if not posts:
-        raise Http404
-    home, link = community_of(thread.place_path), request.build_absolute_uri(path)
     return [
-        Draft(post, thread, home.title if home else _("睦邻"), duty_phone(home, street()), link, now) for post in posts
+        GroupPost(
+            kind=addresses.describe_thread_kind(thread),
+            title=translate_stored_text(thread.title) or thread.number,
+            call=_("看详情"),
+        )
     ]
 
 
-@page(everybody=True)
-def show_posts(request: Request, number: str) -> HttpResponse:
+def _list_post_drafts(request: Request, number: str) -> list[GroupPostDraft]:
+    thread, now = get_object_or_404(Thread, number=number), timezone.now()
+    path = addresses.find_public_page(thread)
+    posts = list((group_posts.find_post_builder(thread.kind) or _build_plain_post)(thread, now)) if path else []
+    if not posts:
+        raise Http404
+    home, link = find_community_of_path(thread.place_path), request.build_absolute_uri(path)
+    return [
+        GroupPostDraft(
+            post, thread, home.title if home else _("睦邻"), choose_duty_phone(home, find_subdistrict()), link, now
+        )
+        for post in posts
+    ]
+
+
+@declare_page_access(everybody=True)
+def show_group_posts(request: Request, number: str) -> HttpResponse:
     """Show the text and picture of each WeChat group post that a thread currently has."""
-    drafts = _list_drafts(request, number)
-    context = {"drafts": drafts, "layout": choose_layout(request.viewer), "public_url": drafts[0].link}
+    drafts = _list_post_drafts(request, number)
+    context = {"drafts": drafts, "layout": choose_base_template(request.viewer), "public_url": drafts[0].link}
     context["next_steps"] = group_posts.list_next_steps(drafts[0].thread, request.viewer, drafts[0].now)
     return render(request, "portal/group_posts.html", context)
 
 
-@page(everybody=True)
-def draw_picture(request: Request, number: str, name: str) -> HttpResponse:
+@declare_page_access(everybody=True)
+def serve_group_post_picture(request: Request, number: str, name: str) -> HttpResponse:
     """Return one WeChat group post as a PNG in its community's colours."""
-    draft = next((draft for draft in _list_drafts(request, number) if draft.post.name == name), None)
+    draft = next((draft for draft in _list_post_drafts(request, number) if draft.post.name == name), None)
     if draft is None:
         raise Http404
     try:
         (picture,) = typeset.pictures(
-            "phone_picture", draft.build_picture(), ppi=PPI, look=look_of(draft.thread.place_path)
+            "phone_picture", draft.build_picture(), ppi=PPI, look=find_print_theme(draft.thread.place_path)
         )
     except typeset.NoFont as reason:
-        return not_printed(reason)
+        return build_pdf_unavailable_response(reason)
     response = HttpResponse(picture, content_type="image/png")
-    return as_download(response, f"{number}-{name}.png", discloses=NOBODY, inline=True)
+    return mark_as_download(response, f"{number}-{name}.png", discloses=NOBODY, inline=True)

@@ -28,27 +28,27 @@ from mulin.core.exports import NOBODY
 from mulin.core.fields import PhoneField
 from mulin.core.gate import Viewer
 from mulin.core.groups import actions, queries
-from mulin.core.groups.models import Group, Kind
-from mulin.core.groups.table import group_table
-from mulin.core.notifications.setback_desk import watch_action
-from mulin.core.pages import Request, page
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.groups.table import build_group_export_rows
+from mulin.core.notifications.setback_desk import add_dependency_check
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.list_filters import build_compound_filters
 from mulin.core.places.models import Place
-from mulin.core.places.queries import places_for
-from mulin.core.records.days import local_day
-from mulin.core.records.search import match_columns
+from mulin.core.places.queries import list_permitted_places
+from mulin.core.records.days import to_local_date
+from mulin.core.records.search import build_column_search_filter
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Cell,
     ChoiceFilter,
     Column,
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
     SearchFilter,
-    Subject,
     build_due_cell,
     serve_action,
     serve_list,
@@ -56,8 +56,8 @@ from mulin.core.workbench import (
 )
 from mulin.engines.text.questions import loosen_question
 
-LISTED = 25
-SIGN_INS = 20
+PAGE_SIZE = 25
+MAX_ACCOUNTS_SHOWN = 20
 
 
 class GroupForm(forms.Form):
@@ -79,7 +79,7 @@ class GroupForm(forms.Form):
 class NewGroupForm(GroupForm):
     """Form for registering a new organisation."""
 
-    kind = forms.ChoiceField(label=gettext_lazy("类别"), choices=Kind.choices, initial=Kind.UNIT)
+    kind = forms.ChoiceField(label=gettext_lazy("类别"), choices=GroupKind.choices, initial=GroupKind.UNIT)
     place = forms.ModelChoiceField(
         label=gettext_lazy("所在"),
         queryset=Place.objects.none(),
@@ -95,24 +95,26 @@ class NewGroupForm(GroupForm):
 
     def __init__(self, *args: object, viewer: Viewer, **kwargs: object) -> None:
         super().__init__(*args, **kwargs)  # type: ignore[arg-type]
-        cast("forms.ModelChoiceField[Place]", self.fields["place"]).queryset = places_for(viewer, "places.edit")
+        cast("forms.ModelChoiceField[Place]", self.fields["place"]).queryset = list_permitted_places(
+            viewer, "places.edit"
+        )
 
 
-@page(verb="people.read")
-def group_list(request: Request) -> HttpResponse:
+@declare_page_access(verb="people.read")
+def list_organisations(request: Request) -> HttpResponse:
     """List the units and other organisations of the viewer's communities and of the sub-district."""
     viewer, may_add = request.viewer, request.viewer.can_somewhere("places.edit")
     listing = Listing(
         title=gettext_lazy("单位与组织"),
-        rows=queries.listed(viewer, verb="people.read"),
+        rows=queries.list_groups_in_scope(viewer, verb="people.read"),
         views=[
-            ListView(_("全部")),
-            ListView(_("可派单"), "?answers=True"),
-            ListView(Kind.PROPERTY.label, "?kind=property"),
+            ListTab(_("全部")),
+            ListTab(_("可派单"), "?answers=True"),
+            ListTab(GroupKind.PROPERTY.label, "?kind=property"),
         ],
         filters=[
             SearchFilter(_("名称或电话"), apply=_search_groups, storable=True),
-            ChoiceFilter("kind", _("类别"), Kind.choices),
+            ChoiceFilter("kind", _("类别"), GroupKind.choices),
             *build_compound_filters(viewer, "people.read"),
             ChoiceFilter("answers", _("派单"), [(True, _("可派单")), (False, _("不可派单"))]),
         ],
@@ -121,33 +123,34 @@ def group_list(request: Request) -> HttpResponse:
             Column(_("类别"), lambda row: row.get_kind_display(), sort="kind"),
             Column(_("所在"), "place__title", sort="place_path"),
             Column(_("承办层级"), lambda row: row.get_level_display() if row.answers else ""),
-            Column(_("电话"), lambda row: Cell(row.phone, href=_build_tel(row.phone), note=row.hours)),
+            Column(_("电话"), lambda row: Cell(row.phone, href=_build_tel_url(row.phone), note=row.hours)),
         ],
         links=[Link(pgettext("button", "导入"), reverse("imports:units"), "upload")] if may_add else [],
         primary=Link(_("新增单位"), reverse("group-new"), "plus") if may_add else "",
-        export=Export(NOBODY, group_table),
-        per_page=LISTED,
+        export=Export(NOBODY, build_group_export_rows),
+        per_page=PAGE_SIZE,
     )
     return serve_list(request, listing)
 
 
 def _search_groups(rows: QuerySet[Group], text: str) -> QuerySet[Group]:
     return rows.filter(
-        match_columns(text, ["name", "name_en", "phone"]) | match_columns(loosen_question(text), ["name"])
+        build_column_search_filter(text, ["name", "name_en", "phone"])
+        | build_column_search_filter(loosen_question(text), ["name"])
     )
 
 
-def _build_tel(phone: str) -> str:
+def _build_tel_url(phone: str) -> str:
     return f"tel:{phone.replace('-', '').replace(' ', '')}" if phone else ""
 
 
-def _get(request: Request, uuid: UUID) -> Group:
-    return gate.get(Group.objects.select_related("place"), request.viewer, "read", uuid=uuid)
+def _get_group_or_404(request: Request, uuid: UUID) -> Group:
+    return gate.get_visible_or_404(Group.objects.select_related("place"), request.viewer, "read", uuid=uuid)
 
 
-def build_subject(row: Group) -> Subject:
+def build_group_subject(row: Group) -> ActionSubject:
     """Return an organisation as the subject of an action page."""
-    return Subject(
+    return ActionSubject(
         title=row.title,
         url=reverse("group", args=[row.uuid]),
         parent=Link(_("单位与组织"), reverse("groups")),
@@ -156,7 +159,7 @@ def build_subject(row: Group) -> Subject:
     )
 
 
-def _list_links(row: Group, viewer: Viewer, *, may_edit: bool) -> list[Link]:
+def _list_group_links(row: Group, viewer: Viewer, *, may_edit: bool) -> list[Link]:
     links = []
     if row.answers and row.ended_on is None and viewer.can("card.issue", row.place_path):
         links.append(Link(_("生成登录链接"), reverse("access:unit_link", args=[row.uuid]), "link"))
@@ -168,10 +171,10 @@ def _list_links(row: Group, viewer: Viewer, *, may_edit: bool) -> list[Link]:
     return links
 
 
-def _build_matter_line(matter: Matter, viewer: Viewer, now: datetime) -> dict[str, object]:
+def _build_matter_row(matter: Matter, viewer: Viewer, now: datetime) -> dict[str, object]:
     name = "voice:matter_desk" if viewer.can("voice.read", matter.place_path) else "voice:thread"
     # A clock that ends at midnight belongs to the day before.
-    due = build_due_cell(matter.due_at and local_day(matter.due_at - timedelta(seconds=1)), local_day(now))
+    due = build_due_cell(matter.due_at and to_local_date(matter.due_at - timedelta(seconds=1)), to_local_date(now))
     return {
         "title": matter.title,
         "number": matter.thread.number,
@@ -180,73 +183,73 @@ def _build_matter_line(matter: Matter, viewer: Viewer, now: datetime) -> dict[st
     }
 
 
-@page(verb="people.read", post=True)
-def group_page(request: Request, group: UUID) -> HttpResponse:
+@declare_page_access(verb="people.read", post=True)
+def show_organisation(request: Request, group: UUID) -> HttpResponse:
     """Show an organisation with its open matters, and handle editing it."""
-    viewer, row, now = request.viewer, _get(request, group), timezone.now()
-    may_edit = gate.may(viewer, "edit", row) and row.ended_on is None
+    viewer, row, now = request.viewer, _get_group_or_404(request, group), timezone.now()
+    may_edit = gate.has_permission(viewer, "edit", row) and row.ended_on is None
     running = matters(viewer, Filters(state="running", holder=str(row.uuid)), now=now)
     if file := matters_saved(request, f"{row.name}手上的事", running):
         return file
 
     def build_context() -> dict[str, object]:
-        shown = Paginator(running, LISTED).get_page(request.GET.get("page"))
-        sign_ins = gate.visible(Login.objects.filter(group=row, kind=Login.Kind.UNIT), viewer, "list")
+        shown = Paginator(running, PAGE_SIZE).get_page(request.GET.get("page"))
+        sign_ins = gate.filter_visible(Login.objects.filter(group=row, kind=Login.Kind.UNIT), viewer, "list")
         return {
             "group": row,
             "page": shown,
-            "matters": [_build_matter_line(matter, viewer, now) for matter in shown],
+            "matters": [_build_matter_row(matter, viewer, now) for matter in shown],
             "late": running.filter(due_at__lte=now).count(),
-            "officers": queries.officers(row, local_day(now))[:SIGN_INS],
+            "officers": queries.list_office_holders(row, to_local_date(now))[:MAX_ACCOUNTS_SHOWN],
             "may_manage": viewer.can("access.manage", row.place_path),
-            "sign_ins": sign_ins.order_by("-is_active", "display_name")[:SIGN_INS],
+            "sign_ins": sign_ins.order_by("-is_active", "display_name")[:MAX_ACCOUNTS_SHOWN],
         }
 
     initial = {name: getattr(row, name) for name in ("name", "name_en", "phone", "hours", "answers")}
     edit = Action(
         _("编辑单位"),
-        lambda form: actions.edit_group(group=row, by=viewer, now=now, **form.cleaned_data),
-        partial(GroupForm, initial={**initial, "based_on": actions.group_version(row)}),
+        lambda form: actions.update_group(group=row, by=viewer, now=now, **form.cleaned_data),
+        partial(GroupForm, initial={**initial, "based_on": actions.compute_group_version(row)}),
         note=_("名称、电话和接听时间是公开的。"),
         button=_("保存"),
         icon="pencil-line",
     )
-    subject = {**vars(build_subject(row)), "context": build_context}
+    subject = {**vars(build_group_subject(row)), "context": build_context}
     record = Record(**subject, template="portal/group.html", default_post="edit", dated=row)
     works = row.answers and viewer.can_somewhere("voice.read")
     every = Link(_("查看全部事项"), reverse("voice:desk", query={"unit": row.uuid}), "layout-list")
-    links = _list_links(row, viewer, may_edit=may_edit)
+    links = _list_group_links(row, viewer, may_edit=may_edit)
     return serve_record(
         request, record, {"edit": edit} if may_edit else {}, next_step=every if works else "edit", links=links
     )
 
 
-@page(verb="places.edit", post=True)
-def new(request: Request) -> HttpResponse:
+@declare_page_access(verb="places.edit", post=True)
+def add_organisation(request: Request) -> HttpResponse:
     """Show and handle the form that registers an organisation."""
 
     def run(form: NewGroupForm) -> str:
         given = {name: value for name, value in form.cleaned_data.items() if name != "based_on"}
-        return reverse("group", args=[actions.found_group(by=request.viewer, now=timezone.now(), **given).uuid])
+        return reverse("group", args=[actions.create_group(by=request.viewer, now=timezone.now(), **given).uuid])
 
     action = Action(
         _("新增单位"), run, partial(NewGroupForm, viewer=request.viewer), note=_("名称、电话和接听时间是公开的。")
     )
-    return serve_action(request, Subject(title=_("单位与组织"), url=reverse("groups")), action)
+    return serve_action(request, ActionSubject(title=_("单位与组织"), url=reverse("groups")), action)
 
 
-@page(verb="places.edit", post=True)
-def end(request: Request, group: UUID) -> HttpResponse:
+@declare_page_access(verb="places.edit", post=True)
+def dissolve_organisation(request: Request, group: UUID) -> HttpResponse:
     """Show and handle the form that dissolves an organisation, after which nothing can be assigned to it."""
-    viewer, row = request.viewer, _get(request, group)
-    gate.need(viewer, "edit", row)
+    viewer, row = request.viewer, _get_group_or_404(request, group)
+    gate.require_permission(viewer, "edit", row)
     if filed := Association.objects.select_related("thread").filter(group=row).first():
         messages.warning(request, _("这是一个社团。请在它自己的页面上办解散。"))
         return redirect("culture:association", filed.number)
     action = Action(
         _("撤销单位"),
-        lambda _form: actions.end_group(group=row, by=viewer, now=timezone.now()),
+        lambda _form: actions.dissolve_group(group=row, by=viewer, now=timezone.now()),
         note=_("从今天起不能再向它派单。在办的事项不会自动转走，请先转派。"),
         success=_("已撤销，不能再向它派单。"),
     )
-    return serve_action(request, build_subject(row), watch_action(request, action, row))
+    return serve_action(request, build_group_subject(row), add_dependency_check(request, action, row))

@@ -7,23 +7,23 @@ from django.shortcuts import render
 
 from mulin.apps.mediation.queries import open_cases_of
 from mulin.apps.voice.queries import voices
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import homes
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import list_cached_communities
 from mulin.portal.community import build_home_context
-from mulin.portal.page_cache import cached_page
+from mulin.portal.page_cache import cache_public_page
 
 
-@page(everybody=True)
-@cached_page
-def home(request: Request) -> HttpResponse:
+@declare_page_access(everybody=True)
+@cache_public_page
+def show_home_page(request: Request) -> HttpResponse:
     """Show the sub-district's home page; signed-in residents also get their own cases and community news."""
     viewer = request.viewer
     mine = voices.latest_of(viewer.person) if viewer.person else []
-    hers = next((one for one in homes() if one.path == viewer.home), None)
+    hers = next((one for one in list_cached_communities() if one.path == viewer.home), None)
     context = build_home_context(request, hers, own_page=False) | {
         "mine": mine,
         "mediations": open_cases_of(viewer) if viewer.person else [],
         "to_judge": [voice for voice in mine if voice.to_judge][:1],  # type: ignore[attr-defined]
-        "homes": [] if hers else homes(),
+        "homes": [] if hers else list_cached_communities(),
     }
     return render(request, "portal/home.html", context)

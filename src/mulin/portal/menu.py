@@ -3,37 +3,39 @@
 from django.utils.translation import pgettext_lazy
 
 from mulin.core.gate import Viewer
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 
 
-def has_tasks(viewer: Viewer) -> bool:
+def is_staff_or_unit_member(viewer: Viewer) -> bool:
     """Return whether the viewer is staff or works for a unit."""
     return bool(viewer.grants or viewer.groups)
 
 
 register(
-    Entry(
+    MenuEntry(
         "desk",
         pgettext_lazy("menu", "待办"),
-        Group.WORKBENCH,
+        MenuGroup.WORKBENCH,
         10,
-        when=has_tasks,
+        when=is_staff_or_unit_member,
         near=("/desk/tasks/",),
     ),
-    Entry(
+    MenuEntry(
         "desk",
         pgettext_lazy("bar", "待办"),
-        Group.BOTTOM_BAR,
+        MenuGroup.BOTTOM_BAR,
         10,
-        when=has_tasks,
+        when=is_staff_or_unit_member,
         icon="layout-list",
     ),
-    Entry("practices", pgettext_lazy("menu", "功能开关"), Group.SETTINGS, 15),
-    Entry("grids", pgettext_lazy("menu", "网格"), Group.RESIDENTS, 25, verbs=("people.read",), tasks=("grids.",)),
-    Entry(
+    MenuEntry("practices", pgettext_lazy("menu", "功能开关"), MenuGroup.SETTINGS, 15),
+    MenuEntry(
+        "grids", pgettext_lazy("menu", "网格"), MenuGroup.RESIDENTS, 25, verbs=("people.read",), tasks=("grids.",)
+    ),
+    MenuEntry(
         "groups",
         pgettext_lazy("menu", "单位与组织"),
-        Group.RESIDENTS,
+        MenuGroup.RESIDENTS,
         30,
         verbs=("people.read",),
         near=("/desk/unit-link/", "/desk/import/units/", "/desk/offices/"),

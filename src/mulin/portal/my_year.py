@@ -28,18 +28,18 @@ from mulin.core import gate
 from mulin.core.exports import Disclosure
 from mulin.core.groups.models import Membership, Office
 from mulin.core.meetings.models import Attendance, Meeting
-from mulin.core.pages import Request, page
-from mulin.core.pdf_response import as_pdf
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.pdf_response import render_pdf_response
 from mulin.core.people.models import Person, Proof
-from mulin.core.people.queries import herself
-from mulin.core.records.days import end_of, local_day, midnight
+from mulin.core.people.queries import get_signed_in_resident
+from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 from mulin.engines import typeset
 
 
-def year_of(person: Person, today: date, year: int | None = None) -> dict[str, Any]:
+def build_yearly_summary(person: Person, today: date, year: int | None = None) -> dict[str, Any]:
     """Collect a person's activity in a year, by default this one, for which offices and pairs are as of today."""
     year = year or today.year
-    first, last = midnight(date(year, 1, 1)), end_of(date(year, 12, 31))
+    first, last = start_of_day(date(year, 1, 1)), end_of_day(date(year, 12, 31))
     since, until = (today, today) if year == today.year else (date(year, 1, 1), date(year, 12, 31))
     held = Q(person=person, starts_on__lte=until) & (Q(ends_on=None) | Q(ends_on__gte=since))
     pairs = Pair.objects.filter(helper__person=person)
@@ -75,7 +75,7 @@ def year_of(person: Person, today: date, year: int | None = None) -> dict[str, A
     }
 
 
-def _taken(rows: list[rolls.Taken]) -> list[tuple[str, str]]:
+def _format_attended_activities(rows: list[rolls.Taken]) -> list[tuple[str, str]]:
     said = [ngettext("%(what)s %(times)s 次", "%(what)s %(times)s 次", one.times) for one in rows]
     return [
         (text % {"what": one.activity.title, "times": one.times}, spoken(one.minutes))
@@ -83,14 +83,14 @@ def _taken(rows: list[rolls.Taken]) -> list[tuple[str, str]]:
     ]
 
 
-def _list_visits(found: dict[str, Any]) -> list[tuple[str, str]]:
+def _list_visit_counts(found: dict[str, Any]) -> list[tuple[str, str]]:
     counts = ((_("我去走访"), found["visits_made"]), (_("来看我的"), found["visits_had"]))
     return [(words, ngettext("%(n)d 次", "%(n)d 次", n) % {"n": n}) for words, n in counts if n]
 
 
-def _sheet(request: Request, person: Person, now: datetime) -> HttpResponse:
+def _render_yearly_summary_pdf(request: Request, person: Person, now: datetime) -> HttpResponse:
     """Render a person's yearly summary as a large-print PDF."""
-    found = year_of(person, local_day(now), read_year(request.GET.get("year", ""), local_day(now)))
+    found = build_yearly_summary(person, to_local_date(now), read_year(request.GET.get("year", ""), to_local_date(now)))
     helper, homes = found["helper"], found["homes"]
     parts: list[tuple[str, list[tuple[str, str]]]] = [
         (
@@ -102,7 +102,7 @@ def _sheet(request: Request, person: Person, now: datetime) -> HttpResponse:
         (
             _("我的学习"),
             ([(_("帮扶培训，有效到"), day_text(helper.trained_until))] if helper else [])
-            + _taken(found["courses"])
+            + _format_attended_activities(found["courses"])
             + [(row.meeting.title, short(row.meeting.starts_at)) for row in found["party"]],
         ),
         (
@@ -115,8 +115,8 @@ def _sheet(request: Request, person: Person, now: datetime) -> HttpResponse:
                 for name, times, minutes in found["service"]
             ],
         ),
-        (_("走访"), _list_visits(found)),
-        (_("我参加过的活动"), _taken(found["activities"])),
+        (_("走访"), _list_visit_counts(found)),
+        (_("我参加过的活动"), _format_attended_activities(found["activities"])),
         (_("我到过的会"), [(row.meeting.title, short(row.meeting.starts_at)) for row in found["meetings"]]),
     ]
     blocks: list[Any] = [typeset.Paragraph(_("%(name)s。不打分，不排名。") % {"name": person.name})]
@@ -125,34 +125,34 @@ def _sheet(request: Request, person: Person, now: datetime) -> HttpResponse:
             steps = [typeset.Step(text, when, "line") for text, when in lines]
             blocks += [typeset.Heading(title), typeset.Steps(steps)]
     title = _("我的 %(year)s 年") % {"year": found["year"]}
-    piece = typeset.LargePrint(title=title, blocks=blocks, printed=local_day(now), **frame(person.place_path))
+    piece = typeset.LargePrint(title=title, blocks=blocks, printed=to_local_date(now), **frame(person.place_path))
     discloses = Disclosure([person.uuid], "hours", gettext_noop("打印给本人"))
-    return as_pdf("large_print", piece, file="year", place_path=person.place_path, discloses=discloses)
+    return render_pdf_response("large_print", piece, file="year", place_path=person.place_path, discloses=discloses)
 
 
-@page(signed_in=True)
+@declare_page_access(signed_in=True)
 @never_cache
-def my_year(request: Request) -> HttpResponse:
+def show_my_yearly_summary(request: Request) -> HttpResponse:
     """Show the signed-in resident's own duties, learning and service in a year."""
-    person, today = herself(request.viewer), local_day(timezone.now())
-    found = year_of(person, today, read_year(request.GET.get("year", ""), today))
-    first = min(local_day(person.added_at).year, today.year - 1, found["year"])
-    context = {"years": range(today.year, first - 1, -1), "visits": _list_visits(found)}
+    person, today = get_signed_in_resident(request.viewer), to_local_date(timezone.now())
+    found = build_yearly_summary(person, today, read_year(request.GET.get("year", ""), today))
+    first = min(to_local_date(person.added_at).year, today.year - 1, found["year"])
+    context = {"years": range(today.year, first - 1, -1), "visits": _list_visit_counts(found)}
     return render(request, "portal/my_year.html", found | context)
 
 
-@page(signed_in=True)
+@declare_page_access(signed_in=True)
 @never_cache
-def my_year_pdf(request: Request) -> HttpResponse:
+def download_my_yearly_summary(request: Request) -> HttpResponse:
     """Return the signed-in resident's yearly summary as a large-print PDF."""
-    return _sheet(request, herself(request.viewer), timezone.now())
+    return _render_yearly_summary_pdf(request, get_signed_in_resident(request.viewer), timezone.now())
 
 
-@page(verb="hours.keep")
-def year_for_her(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb="hours.keep")
+def print_resident_yearly_summary(request: Request, uuid: UUID) -> HttpResponse:
     """Return a resident's yearly summary for printing at the counter; the resident can see who printed it."""
     viewer, now = request.viewer, timezone.now()
-    person = gate.get(Person.objects.all(), viewer, "read", uuid=uuid)
+    person = gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=uuid)
     if not viewer.can("hours.keep", person.place_path):
         raise Http404
-    return _sheet(request, person, now)
+    return _render_yearly_summary_pdf(request, person, now)

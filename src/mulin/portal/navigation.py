@@ -15,9 +15,9 @@ from django.utils import timezone
 from django.utils.translation import pgettext_lazy
 
 from mulin.core import menu
-from mulin.core.menu import Entry, Group
-from mulin.core.pages import Admission, Request, page
-from mulin.core.practices.state import get_switches
+from mulin.core.menu import MenuEntry, MenuGroup
+from mulin.core.pages import PageAccess, Request, declare_page_access
+from mulin.core.practices.state import get_feature_switches
 from mulin.core.records import owed
 
 if TYPE_CHECKING:
@@ -28,45 +28,45 @@ if TYPE_CHECKING:
     from mulin.core.gate import Viewer
 
 HEADINGS = {
-    Group.WORKBENCH: (pgettext_lazy("menu", "工作台"), "layout-list"),
-    Group.REQUESTS: (pgettext_lazy("menu", "诉求办理"), "inbox"),
-    Group.RESIDENTS: (pgettext_lazy("menu", "居民与网格"), "users-round"),
-    Group.CARE: (pgettext_lazy("menu", "关爱帮扶"), "hand-heart"),
-    Group.MEETINGS: (pgettext_lazy("menu", "议事协商"), "vote"),
-    Group.CULTURE: (pgettext_lazy("menu", "文化宣传"), "newspaper"),
-    Group.SETTINGS: (pgettext_lazy("menu", "设置"), "wrench"),
+    MenuGroup.WORKBENCH: (pgettext_lazy("menu", "工作台"), "layout-list"),
+    MenuGroup.REQUESTS: (pgettext_lazy("menu", "诉求办理"), "inbox"),
+    MenuGroup.RESIDENTS: (pgettext_lazy("menu", "居民与网格"), "users-round"),
+    MenuGroup.CARE: (pgettext_lazy("menu", "关爱帮扶"), "hand-heart"),
+    MenuGroup.MEETINGS: (pgettext_lazy("menu", "议事协商"), "vote"),
+    MenuGroup.CULTURE: (pgettext_lazy("menu", "文化宣传"), "newspaper"),
+    MenuGroup.SETTINGS: (pgettext_lazy("menu", "设置"), "wrench"),
 }
 ALL_TASKS = "desk"  # the page that lists every task
-OPEN_ON_TODO = (Group.REQUESTS, ALL_TASKS)
+OPEN_ON_TODO = (MenuGroup.REQUESTS, ALL_TASKS)
 
 
 @dataclass(frozen=True)
-class Item:
+class MenuItem:
     """A menu entry with its URL, and whether the current page belongs to it."""
 
-    entry: Entry = field(compare=False)
+    entry: MenuEntry = field(compare=False)
     href: str
     here: bool = False
 
 
 @dataclass(frozen=True)
-class Section:
+class MenuSection:
     """A non-empty group of entries in the sidebar."""
 
-    group: Group
+    group: MenuGroup
     title: str | Promise = field(compare=False)
     icon: str
-    items: tuple[Item, ...]
+    items: tuple[MenuItem, ...]
     open: bool
 
 
 @dataclass(frozen=True)
-class Menu:
+class StaffMenu:
     """One viewer's staff menu: the sidebar, the top bar and the bottom bar."""
 
-    sections: tuple[Section, ...]
-    top: tuple[Item, ...]
-    bottom: tuple[Item, ...]
+    sections: tuple[MenuSection, ...]
+    top: tuple[MenuItem, ...]
+    bottom: tuple[MenuItem, ...]
 
     @property
     def start(self) -> str:
@@ -75,7 +75,7 @@ class Menu:
 
 
 @cache
-def find_address(url_name: str) -> str:
+def reverse_or_empty(url_name: str) -> str:
     """Return the path of a URL name, or "" if this installation has no such page."""
     with suppress(NoReverseMatch):
         return reverse(url_name)
@@ -83,66 +83,66 @@ def find_address(url_name: str) -> str:
 
 
 @cache
-def _find_admission(href: str) -> Admission:
-    admission: Admission = vars(resolve(href).func)["admission"]
+def _get_page_access_rule(href: str) -> PageAccess:
+    admission: PageAccess = vars(resolve(href).func)["admission"]
     return admission
 
 
-def _is_shown(entry: Entry, viewer: Viewer) -> bool:
+def _is_entry_visible(entry: MenuEntry, viewer: Viewer) -> bool:
     if (entry.verbs and viewer.verbs.isdisjoint(entry.verbs)) or (entry.when and not entry.when(viewer)):
         return False
-    href = find_address(entry.url_name)
-    return bool(href) and _find_admission(href).admits(viewer)
+    href = reverse_or_empty(entry.url_name)
+    return bool(href) and _get_page_access_rule(href).admits(viewer)
 
 
-def _list_shown(viewer: Viewer) -> list[Entry]:
-    switches = get_switches()
+def _list_visible_entries(viewer: Viewer) -> list[MenuEntry]:
+    switches = get_feature_switches()
     return [
         entry
-        for entry in menu.entries()
-        if _is_shown(entry, viewer) and switches.is_enabled_for(entry.url_name, viewer)
+        for entry in menu.list_menu_entries()
+        if _is_entry_visible(entry, viewer) and switches.is_enabled_for(entry.url_name, viewer)
     ]
 
 
-def _find_current(entries: Iterable[Entry], path: str) -> str:
+def _find_current_entry(entries: Iterable[MenuEntry], path: str) -> str:
     """Return the URL name of the menu entry whose path is the longest prefix of the current path."""
     matches = [
         (len(start), start not in entry.near, entry.url_name)
         for entry in entries
-        for start in (find_address(entry.url_name), *entry.near)
+        for start in (reverse_or_empty(entry.url_name), *entry.near)
         if path == start or (start != "/desk/" and path.startswith(start))  # nearly every address begins like To do's
     ]
     return max(matches)[2] if matches else ""
 
 
-def build_menu(viewer: Viewer, path: str) -> Menu:
+def build_staff_menu(viewer: Viewer, path: str) -> StaffMenu:
     """The entries that the viewer may open. The first group and the open page's stand open; on 待办, 诉求办理 too."""
-    shown = _list_shown(viewer)
-    in_sidebar = _find_current((entry for entry in shown if entry.group in HEADINGS), path)
-    in_bar = _find_current((entry for entry in shown if entry.group == Group.BOTTOM_BAR), path)
+    shown = _list_visible_entries(viewer)
+    in_sidebar = _find_current_entry((entry for entry in shown if entry.group in HEADINGS), path)
+    in_bar = _find_current_entry((entry for entry in shown if entry.group == MenuGroup.BOTTOM_BAR), path)
 
-    def collect_items(group: Group, current: str) -> tuple[Item, ...]:
+    def collect_items(group: MenuGroup, current: str) -> tuple[MenuItem, ...]:
         return tuple(
-            Item(one, find_address(one.url_name) + one.query, one.url_name == current)
+            MenuItem(one, reverse_or_empty(one.url_name) + one.query, one.url_name == current)
             for one in shown
             if one.group == group
         )
 
-    sections: list[Section] = []
+    sections: list[MenuSection] = []
     for group, (title, icon) in HEADINGS.items():
         if items := collect_items(group, in_sidebar):
             is_open = not sections or any(item.here for item in items)
-            sections.append(Section(group, title, icon, items, is_open or (group, in_sidebar) == OPEN_ON_TODO))
-    return Menu(tuple(sections), collect_items(Group.TOP_BAR, ""), collect_items(Group.BOTTOM_BAR, in_bar))
+            sections.append(MenuSection(group, title, icon, items, is_open or (group, in_sidebar) == OPEN_ON_TODO))
+    return StaffMenu(tuple(sections), collect_items(MenuGroup.TOP_BAR, ""), collect_items(MenuGroup.BOTTOM_BAR, in_bar))
 
 
-def list_shortcuts(viewer: Viewer) -> list[Item]:
+def list_menu_shortcuts(viewer: Viewer) -> list[MenuItem]:
     """List the everyday actions that the viewer may take, for the side of the to-do page (待办)."""
-    shown = (entry for entry in _list_shown(viewer) if entry.group == Group.SHORTCUTS)
-    return [Item(entry, find_address(entry.url_name) + entry.query) for entry in shown]
+    shown = (entry for entry in _list_visible_entries(viewer) if entry.group == MenuGroup.SHORTCUTS)
+    return [MenuItem(entry, reverse_or_empty(entry.url_name) + entry.query) for entry in shown]
 
 
-def count_tasks(sections: Iterable[Section], kinds: Iterable[str]) -> dict[str, int]:
+def count_tasks_by_menu_entry(sections: Iterable[MenuSection], kinds: Iterable[str]) -> dict[str, int]:
     """Count the open tasks for each menu entry and group; `kinds` holds one type name per task."""
     entries = [item.entry for section in sections for item in section.items]
     counts: Counter[str] = Counter()
@@ -157,14 +157,16 @@ def count_tasks(sections: Iterable[Section], kinds: Iterable[str]) -> dict[str, 
     return dict(counts)
 
 
-@page(signed_in=True)
-def whole_menu(request: Request) -> HttpResponse:
+@declare_page_access(signed_in=True)
+def show_full_menu(request: Request) -> HttpResponse:
     """Show every menu entry on one page, for screens without the sidebar."""
     return render(request, "portal/menu.html")
 
 
-@page(signed_in=True)
-def task_counts(request: Request) -> HttpResponse:
+@declare_page_access(signed_in=True)
+def serve_menu_task_counts(request: Request) -> HttpResponse:
     """Return the menu's task counts as JSON, which a script fetches after the page has loaded."""
-    tasks = owed.waiting(request.viewer, now=timezone.now())
-    return JsonResponse(count_tasks(build_menu(request.viewer, "").sections, (task.kind.name for task in tasks)))
+    tasks = owed.list_open_tasks(request.viewer, now=timezone.now())
+    return JsonResponse(
+        count_tasks_by_menu_entry(build_staff_menu(request.viewer, "").sections, (task.kind.name for task in tasks))
+    )

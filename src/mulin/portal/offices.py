@@ -16,30 +16,30 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
-from mulin.core.access.person_lookup import named
+from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.exports import NOBODY
 from mulin.core.fields import DayField
 from mulin.core.groups import actions
 from mulin.core.groups.models import Group, Office
-from mulin.core.notifications.setback_desk import watch_action
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
+from mulin.core.notifications.setback_desk import add_dependency_check
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Cell,
     Column,
     Export,
     Link,
     Listing,
     SearchFilter,
-    Subject,
     serve_action,
     serve_list,
 )
-from mulin.core.workbench.action_pages import requested_action
-from mulin.core.workbench.day_pages import CORRECT_DAY, build_day_action
+from mulin.core.workbench.action_pages import get_requested_action
+from mulin.core.workbench.day_pages import CORRECT_DAY, build_date_correction_action
 
-LISTED = 20
+PAGE_SIZE = 20
 
 
 class OfficeForm(forms.Form):
@@ -56,13 +56,13 @@ class OfficeForm(forms.Form):
     ends_on = DayField(label=gettext_lazy("任期最后一天"), required=False)
 
 
-class EndForm(forms.Form):
+class EndOfficeForm(forms.Form):
     """Form for the last day of a term of office."""
 
     on = DayField(label=gettext_lazy("任期最后一天"))
 
 
-def _build_status(office: Office, today: date) -> Cell:
+def _build_office_status_cell(office: Office, today: date) -> Cell:
     if office.ends_on and office.ends_on < today:
         return Cell(_("已卸任"), style="tag")
     return (
@@ -80,18 +80,23 @@ def _build_correction_cell(office: Office) -> Cell:
     return Cell(_("更正日期"), href=reverse("office-end", args=[office.uuid], query={"do": CORRECT_DAY}))
 
 
-@page(verb="places.edit", post=True)
-def offices(request: Request, group: UUID) -> HttpResponse:
+@declare_page_access(verb="places.edit", post=True)
+def list_group_offices(request: Request, group: UUID) -> HttpResponse:
     """List an organisation's office holders, latest term first, and handle recording a new one."""
     viewer, now = request.viewer, timezone.now()
-    row, today = gate.get(Group.objects.select_related("place"), viewer, "read", uuid=group), local_day(now)
-    gate.need(viewer, "edit", row)
+    row, today = (
+        gate.get_visible_or_404(Group.objects.select_related("place"), viewer, "read", uuid=group),
+        to_local_date(now),
+    )
+    gate.require_permission(viewer, "edit", row)
 
     def record_office(form: OfficeForm) -> None:
         data = form.cleaned_data
-        person = None if data["outsider"] else named(form, "who", viewer)
+        person = None if data["outsider"] else resolve_person_field(form, "who", viewer)
         term = {name: data[name] for name in ("title", "starts_on", "ends_on")}
-        given = actions.give_office(group=row, person=person, holder_name=data["who"], by=viewer, now=now, **term)
+        given = actions.appoint_without_overlap(
+            group=row, person=person, holder_name=data["who"], by=viewer, now=now, **term
+        )
         messages.success(
             request, _("已登记：%(name)s，%(title)s。") % {"name": given.holder_name, "title": given.title}
         )
@@ -108,12 +113,12 @@ def offices(request: Request, group: UUID) -> HttpResponse:
     listing = Listing(
         title=gettext_lazy("任职管理"),
         parent=Link(row.title, reverse("group", args=[group])),
-        rows=gate.visible(row.offices.all(), viewer, "list").order_by(F("ends_on").desc(nulls_first=True), "pk"),
+        rows=gate.filter_visible(row.offices.all(), viewer, "list").order_by(F("ends_on").desc(nulls_first=True), "pk"),
         filters=[SearchFilter(_("姓名或职务"), ["holder_name", "title"])],
         columns=[
             Column(gettext_lazy("姓名"), "holder_name", sort="holder_name"),
             Column(gettext_lazy("职务"), lambda office: _(office.title), sort="title"),
-            Column(gettext_lazy("状态"), lambda office: _build_status(office, today)),
+            Column(gettext_lazy("状态"), lambda office: _build_office_status_cell(office, today)),
             Column(gettext_lazy("任期第一天"), "starts_on", sort="starts_on"),
             Column(gettext_lazy("任期最后一天"), "ends_on", sort="ends_on"),
             Column(gettext_lazy("操作"), lambda office: _build_end_cell(office, today), exported=False),
@@ -124,33 +129,33 @@ def offices(request: Request, group: UUID) -> HttpResponse:
         default_post="give",
         export=Export(NOBODY),
         empty=_("还没有登记任职的人。"),
-        per_page=LISTED,
+        per_page=PAGE_SIZE,
     )
     return serve_list(request, listing)
 
 
-@page(verb="places.edit", post=True)
-def end(request: Request, office: UUID) -> HttpResponse:
+@declare_page_access(verb="places.edit", post=True)
+def end_term_of_office(request: Request, office: UUID) -> HttpResponse:
     """End a term of office early, or with `mistaken` delete one that was entered by mistake."""
     viewer, now = request.viewer, timezone.now()
-    row = gate.get(Office.objects.select_related("group"), viewer, "read", uuid=office)
-    gate.need(viewer, "edit", row)
+    row = gate.get_visible_or_404(Office.objects.select_related("group"), viewer, "read", uuid=office)
+    gate.require_permission(viewer, "edit", row)
     mistaken = "mistaken" in request.POST or "mistaken" in request.GET
-    subject = Subject(
+    subject = ActionSubject(
         title=_("任职管理"),
         url=reverse("offices", args=[row.group.uuid]),
         parent=Link(row.group.title, reverse("group", args=[row.group.uuid])),
         facts="portal/office_facts.html",
-        context=lambda: {"office": row, "removable": row.starts_on >= local_day(now) and not mistaken},
+        context=lambda: {"office": row, "removable": row.starts_on >= to_local_date(now) and not mistaken},
     )
-    if requested_action(request) == CORRECT_DAY and (correction := build_day_action(row, viewer)):
+    if get_requested_action(request) == CORRECT_DAY and (correction := build_date_correction_action(row, viewer)):
         return serve_action(request, subject, correction, CORRECT_DAY)
     if mistaken:
-        action = Action(_("删除任职"), lambda _form: actions.take_back_office(office=row, by=viewer, now=now))
+        action = Action(_("删除任职"), lambda _form: actions.delete_mistaken_office(office=row, by=viewer, now=now))
     else:
         action = Action(
             _("结束任期"),
             lambda form: actions.end_office(office=row, on=form.cleaned_data["on"], by=viewer, now=now),
-            partial(EndForm, initial={"on": local_day(now)}),
+            partial(EndOfficeForm, initial={"on": to_local_date(now)}),
         )
-    return serve_action(request, subject, watch_action(request, action, row))
+    return serve_action(request, subject, add_dependency_check(request, action, row))

@@ -16,36 +16,40 @@ from django.http import HttpRequest, HttpResponse
 from django.utils.cache import get_conditional_response, set_response_etag
 
 from mulin.core.pages import View
-from mulin.core.practices.state import get_switches
+from mulin.core.practices.state import get_feature_switches
 from mulin.core.records import fragment_cache
-from mulin.core.records.queries import as_of, head
-from mulin.portal.preferences import LANGUAGE_COOKIE, SIZE_COOKIE, language_of, size_of
+from mulin.core.records.queries import get_register_head, pin_register_head
+from mulin.portal.preferences import LANGUAGE_COOKIE, SIZE_COOKIE, get_text_size, get_visitor_language
 
 Row = TypeVar("Row")
 
 SECONDS = 60
-SAME_FOR_ALL = {SIZE_COOKIE, LANGUAGE_COOKIE, settings.CSRF_COOKIE_NAME}  # cookies that say nothing of who somebody is
+ANONYMOUS_COOKIES = {
+    SIZE_COOKIE,
+    LANGUAGE_COOKIE,
+    settings.CSRF_COOKIE_NAME,
+}  # cookies that say nothing of who somebody is
 
 
-def cached_rows(key: str, ask: Callable[[], list[Row]]) -> list[Row]:
+def get_cached_rows(key: str, ask: Callable[[], list[Row]]) -> list[Row]:
     """Return rarely changing rows from the cache, querying at most once a minute."""
     found: list[Row] = cache.get_or_set(f"mulin.kept.{key}", ask, SECONDS) or []
     return found
 
 
-def cached_page(view: View) -> View:
+def cache_public_page(view: View) -> View:
     """Decorate a view to cache its page for anonymous requests without a query string."""
 
     @wraps(view)
     def cached_view(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        if request.GET or request.COOKIES.keys() - SAME_FOR_ALL:
+        if request.GET or request.COOKIES.keys() - ANONYMOUS_COOKIES:
             return view(request, *args, **kwargs)
-        state, address = head(), request.build_absolute_uri(request.path)
+        state, address = get_register_head(), request.build_absolute_uri(request.path)
         # The key holds the register's head, so any new entry makes every cached page obsolete.
-        key = f"mulin.page.{state}.{get_switches().seq}.{language_of(request)}.{size_of(request)}.{address}"
+        key = f"mulin.page.{state}.{get_feature_switches().seq}.{get_visitor_language(request)}.{get_text_size(request)}.{address}"
         known: tuple[str, bytes] | None = cache.get(key)
         if known is None:
-            with as_of(state):
+            with pin_register_head(state):
                 response = view(request, *args, **kwargs)
             set_response_etag(response)
             cache.set(key, (response.headers["ETag"], response.content), fragment_cache.SECONDS)

@@ -9,20 +9,20 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice import paper
 from mulin.apps.voice.models import Sheet
-from mulin.core.exports import NOBODY, as_download
-from mulin.core.pages import Request, page
-from mulin.core.pdf_response import not_printed
+from mulin.core.exports import NOBODY, mark_as_download
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.pdf_response import build_pdf_unavailable_response
 from mulin.engines import typeset
 
 FORMS = {"say": Sheet.Form.SAY, "judge": Sheet.Form.JUDGE, "own": Sheet.Form.OWN, "my-data": None}
 
 
-def _form(request: Request, name: str) -> typeset.Form:
+def _build_blank_form(request: Request, name: str) -> typeset.Form:
     form = FORMS[name]
-    return paper.blank(request, form) if form else _my_data(request)
+    return paper.blank(request, form) if form else _build_data_request_form(request)
 
 
-def _my_data(request: Request) -> typeset.Form:
+def _build_data_request_form(request: Request) -> typeset.Form:
     """Build the personal data request form (我的资料申请表); its link leads staff to the list of requests."""
     return typeset.Form(
         title=_("我的资料申请表"),
@@ -49,20 +49,20 @@ def _my_data(request: Request) -> typeset.Form:
     )
 
 
-@page(everybody=True)
-def forms(request: Request) -> HttpResponse:
+@declare_page_access(everybody=True)
+def list_paper_forms(request: Request) -> HttpResponse:
     """Show the paper forms that can be downloaded."""
     return render(request, "portal/paper.html")
 
 
-@page(everybody=True)
-def form_pdf(request: Request, name: str) -> HttpResponse:
+@declare_page_access(everybody=True)
+def download_paper_form(request: Request, name: str) -> HttpResponse:
     """Return one blank paper form as a PDF."""
     if name not in FORMS:
         raise Http404
     try:
-        sheet = typeset.sheet("form", _form(request, name))
+        sheet = typeset.sheet("form", _build_blank_form(request, name))
     except typeset.NoFont as reason:
-        return not_printed(reason)
+        return build_pdf_unavailable_response(reason)
     response = HttpResponse(sheet.pdf, content_type="application/pdf")
-    return as_download(response, f"{name}.pdf", discloses=NOBODY, inline=True)
+    return mark_as_download(response, f"{name}.pdf", discloses=NOBODY, inline=True)

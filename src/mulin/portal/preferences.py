@@ -15,23 +15,23 @@ from django.utils.cache import patch_cache_control, patch_vary_headers
 from django.utils.http import url_has_allowed_host_and_scheme
 from django.views.decorators.cache import never_cache
 
-from mulin.core.pages import page
+from mulin.core.pages import declare_page_access
 
 SIZES = ("m", "l", "xl")
 LANGUAGES = tuple(code for code, _name in settings.LANGUAGES)
 SIZE_COOKIE = "size"
 LANGUAGE_COOKIE = "language"
 VARY = ("Cookie", "Accept-Language")
-YEARS = 2 * 365 * 24 * 3600
+COOKIE_MAX_AGE = 2 * 365 * 24 * 3600
 
 
-def size_of(request: HttpRequest) -> str:
+def get_text_size(request: HttpRequest) -> str:
     """Return the visitor's text size from the cookie, by default `m`."""
     size = request.COOKIES.get(SIZE_COOKIE, "")
     return size if size in SIZES else SIZES[0]
 
 
-def language_of(request: HttpRequest) -> str:
+def get_visitor_language(request: HttpRequest) -> str:
     """Return the language that the visitor chose, else the one the browser asks for."""
     code = request.COOKIES.get(LANGUAGE_COOKIE, "")
     return code if code in LANGUAGES else translation.get_language_from_request(request)
@@ -44,7 +44,7 @@ class PreferencesMiddleware:
         self.get_response = get_response
 
     def __call__(self, request: HttpRequest) -> HttpResponse:
-        code = language_of(request)
+        code = get_visitor_language(request)
         with translation.override(code):
             request.LANGUAGE_CODE = code
             response = self.get_response(request)
@@ -54,32 +54,32 @@ class PreferencesMiddleware:
         return response
 
 
-def shared(response: HttpResponse, seconds: int) -> HttpResponse:
+def allow_public_caching(response: HttpResponse, seconds: int) -> HttpResponse:
     """Let clients and proxies cache a response for some seconds, one copy per language."""
     patch_cache_control(response, public=True, max_age=seconds)
     patch_vary_headers(response, VARY)
     return response
 
 
-def _back(request: HttpRequest, cookie: str, value: str) -> HttpResponse:
+def _set_cookie_and_redirect(request: HttpRequest, cookie: str, value: str) -> HttpResponse:
     there = request.GET.get("next", "")
     safe = url_has_allowed_host_and_scheme(there, allowed_hosts={request.get_host()}, require_https=request.is_secure())
     response = HttpResponseRedirect(there if safe else "/")
     response.set_cookie(
-        cookie, value, max_age=YEARS, secure=settings.SESSION_COOKIE_SECURE, httponly=True, samesite="Lax"
+        cookie, value, max_age=COOKIE_MAX_AGE, secure=settings.SESSION_COOKIE_SECURE, httponly=True, samesite="Lax"
     )
     return response
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 @never_cache
-def set_size(request: HttpRequest, value: str) -> HttpResponse:
+def set_text_size(request: HttpRequest, value: str) -> HttpResponse:
     """Store the text size in a cookie and redirect back."""
-    return _back(request, SIZE_COOKIE, value)
+    return _set_cookie_and_redirect(request, SIZE_COOKIE, value)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 @never_cache
 def set_language(request: HttpRequest, value: str) -> HttpResponse:
     """Store the language in a cookie and redirect back."""
-    return _back(request, LANGUAGE_COOKIE, value)
+    return _set_cookie_and_redirect(request, LANGUAGE_COOKIE, value)

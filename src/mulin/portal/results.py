@@ -10,16 +10,16 @@ from django.db.models import Count, Exists, OuterRef, Q, QuerySet
 from mulin.apps.voice.models import Evaluation, Matter, Voice
 from mulin.apps.voice.rules.matter import Outcome, Phase
 from mulin.core import gate
-from mulin.core.gate import PASSER_BY
-from mulin.core.records.days import local_day
+from mulin.core.gate import ANONYMOUS
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Entry
 
 STORIES = 3
-RECENT, STILL_TOLD = timedelta(days=30), timedelta(days=365)
+RECENT, MAX_STORY_AGE = timedelta(days=30), timedelta(days=365)
 
 
 @dataclass(frozen=True)
-class Story:
+class SuccessStory:
     """A matter that its reporters rated as solved; it has a quote and photos only if one agreed to be quoted."""
 
     matter: Matter
@@ -29,37 +29,37 @@ class Story:
     after: Attachment | None
 
 
-def _quotable_voices() -> QuerySet[Voice]:
+def _list_quotable_voices() -> QuerySet[Voice]:
     return Voice.objects.filter(words_public=True, words__shredded_at=None).exclude(state__in=Voice.GONE)
 
 
-def _public_photos() -> QuerySet[Attachment]:
-    return gate.visible(Attachment.objects.filter(content_type="image/jpeg"), PASSER_BY, "read")
+def _list_public_photos() -> QuerySet[Attachment]:
+    return gate.filter_visible(Attachment.objects.filter(content_type="image/jpeg"), ANONYMOUS, "read")
 
 
-def _build_story(matter: Matter, quote: str, photos: list[Attachment]) -> Story:
+def _build_story(matter: Matter, quote: str, photos: list[Attachment]) -> SuccessStory:
     """Build a solved matter's story with its first "before" and last "after" photo; never "before" alone."""
     own = [photo for photo in photos if photo.thread_id == matter.thread_id] if quote else []
     after = next((photo for photo in reversed(own) if photo.role == "after"), None)
     before = next((photo for photo in own if photo.role == "before"), None) if after else None
-    days = (local_day(matter.closed_at or matter.opened_at) - local_day(matter.opened_at)).days
-    return Story(matter, max(1, days), quote, before, after)
+    days = (to_local_date(matter.closed_at or matter.opened_at) - to_local_date(matter.opened_at)).days
+    return SuccessStory(matter, max(1, days), quote, before, after)
 
 
-def list_stories(within: str, *, now: datetime) -> list[Story]:
+def list_success_stories(within: str, *, now: datetime) -> list[SuccessStory]:
     """List a place's latest solved matters, preferring those with a quote and before-and-after photos."""
     solved = Matter.objects.filter(
-        phase=Phase.CLOSED, outcome=Outcome.SOLVED, closed_at__gte=now - STILL_TOLD, place_path__below=within
+        phase=Phase.CLOSED, outcome=Outcome.SOLVED, closed_at__gte=now - MAX_STORY_AGE, place_path__below=within
     )
-    quoted = Exists(_quotable_voices().filter(links__matter=OuterRef("pk"), links__undone_at__isnull=True))
-    paired = Exists(_public_photos().filter(thread=OuterRef("thread"), role="before"))
-    ranked = gate.visible(solved, PASSER_BY, "list").alias(quoted=quoted, paired=paired)
+    quoted = Exists(_list_quotable_voices().filter(links__matter=OuterRef("pk"), links__undone_at__isnull=True))
+    paired = Exists(_list_public_photos().filter(thread=OuterRef("thread"), role="before"))
+    ranked = gate.filter_visible(solved, ANONYMOUS, "list").alias(quoted=quoted, paired=paired)
     matters = list(
         ranked.select_related("thread", "holder").order_by("-quoted", "-paired", "-closed_at", "-pk")[:STORIES]
     )
-    voices = _quotable_voices().filter(links__matter__in=matters, links__undone_at__isnull=True)
+    voices = _list_quotable_voices().filter(links__matter__in=matters, links__undone_at__isnull=True)
     quotes = dict(voices.order_by("-pk").values_list("links__matter", "words__text"))  # the first speaker's stays
-    photos = list(_public_photos().filter(thread__in=[matter.thread_id for matter in matters]).order_by("pk"))
+    photos = list(_list_public_photos().filter(thread__in=[matter.thread_id for matter in matters]).order_by("pk"))
     return [_build_story(matter, quotes.get(matter.pk, ""), photos) for matter in matters]
 
 

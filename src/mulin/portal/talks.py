@@ -29,17 +29,19 @@ from mulin.core import gate
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import AgendaItem, Attendance, Capacity, Meeting
-from mulin.core.meetings.queries import OVER
+from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.meetings.views import listing as listing_of_meetings
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import places_for
-from mulin.core.records.days import local_day, midnight
+from mulin.core.places.queries import list_permitted_places
+from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.models import Thread
 from mulin.core.workbench import Cell, Column, Export, Link, Listing, SearchFilter, serve_list
 
 FIRST_YEAR = 2000
-ASKING = frozenset({Meeting.Kind.TALK, Meeting.Kind.HEARING, Meeting.Kind.APPRAISAL})  # these hear, they do not decide
+CONSULTATIVE_KINDS = frozenset(
+    {Meeting.Kind.TALK, Meeting.Kind.HEARING, Meeting.Kind.APPRAISAL}
+)  # these hear, they do not decide
 HELD: str | Promise = _("召开会议")
 MATTERS: dict[str, str | Promise] = {
     "raised": _("涉及事项"),
@@ -47,17 +49,17 @@ MATTERS: dict[str, str | Promise] = {
     "delivered": _("已办结"),
     "solved": _("已解决"),
 }
-POWER = frozenset({Capacity.OFFICE, Capacity.UNIT, Capacity.COMMITTEE, Capacity.SUPERVISOR})
+OFFICIAL_CAPACITIES = frozenset({Capacity.OFFICE, Capacity.UNIT, Capacity.COMMITTEE, Capacity.SUPERVISOR})
 OTHERS = frozenset({Capacity.WORKER, Capacity.GUEST})
 PEOPLE: dict[str, tuple[str | Promise, frozenset[str]]] = {
-    "residents": (_("居民（人次）"), frozenset(Capacity) - POWER - OTHERS),
-    "power": (_("任职人员和单位（人次）"), POWER),
+    "residents": (_("居民（人次）"), frozenset(Capacity) - OFFICIAL_CAPACITIES - OTHERS),
+    "power": (_("任职人员和单位（人次）"), OFFICIAL_CAPACITIES),
     "others": (_("工作人员和列席（人次）"), OTHERS),
 }
 
 
 @dataclass
-class Counted:
+class MeetingStatistics:
     """One place's meeting figures; matters are held by number, so that none counts twice."""
 
     held: int = 0
@@ -72,7 +74,7 @@ class Counted:
             *((name, MATTERS[name], len(numbers)) for name, numbers in self.matters.items()),
         ]
 
-    def add(self, other: Counted) -> None:
+    def add(self, other: MeetingStatistics) -> None:
         """Add another place's figures to these."""
         self.held += other.held
         for name, n in other.people.items():
@@ -88,21 +90,21 @@ class PlaceRow(NamedTuple):
     figures: list[tuple[str, str | Promise, int]]
 
 
-def held(viewer: Viewer, year: int, within: str = "") -> QuerySet[Meeting]:
+def list_meetings_held(viewer: Viewer, year: int, within: str = "") -> QuerySet[Meeting]:
     """List the meetings held in a year in the places where the viewer manages meetings."""
-    first, last = (midnight(date(each, 1, 1)) for each in (year, year + 1))
-    rows = Meeting.objects.filter(state__in=OVER, starts_at__gte=first, starts_at__lt=last)
+    first, last = (start_of_day(date(each, 1, 1)) for each in (year, year + 1))
+    rows = Meeting.objects.filter(state__in=HELD_STATES, starts_at__gte=first, starts_at__lt=last)
     rows = rows.filter(viewer.build_scope_filter("meeting.call"), place_path__startswith=within)
-    return gate.visible(rows, viewer, "list")
+    return gate.filter_visible(rows, viewer, "list")
 
 
-def _taken_up(meetings: QuerySet[Meeting]) -> Iterable[tuple[str, str, bool]]:
+def _list_discussed_numbers(meetings: QuerySet[Meeting]) -> Iterable[tuple[str, str, bool]]:
     """Yield the place and register number of everything the meetings discussed, and whether it was decided."""
     items = AgendaItem.objects.filter(meeting__in=meetings).exclude(about="")
     for path, kind, number, said, postponed in items.values_list(
         "meeting__place_path", "meeting__kind", "about", "disposition", "postponed"
     ):
-        yield path, number, bool(said) and not postponed and kind not in ASKING
+        yield path, number, bool(said) and not postponed and kind not in CONSULTATIVE_KINDS
     remarks = Remark.objects.filter(meeting__in=meetings)
     onward = dict(
         Thread.objects.filter(number__in=remarks.values("number"))
@@ -117,9 +119,9 @@ def _taken_up(meetings: QuerySet[Meeting]) -> Iterable[tuple[str, str, bool]]:
         yield path, number, True
 
 
-def _came_of(meetings: QuerySet[Meeting]) -> Iterator[tuple[str, str, str]]:
+def _list_matter_outcomes(meetings: QuerySet[Meeting]) -> Iterator[tuple[str, str, str]]:
     """Yield a place, figure name and matter number for each figure in which a discussed matter counts."""
-    taken = list(_taken_up(meetings))
+    taken = list(_list_discussed_numbers(meetings))
     rows = Matter.objects.filter(thread__number__in={number for _path, number, _decided in taken})
     stands = {
         number: (phase, outcome)
@@ -135,31 +137,31 @@ def _came_of(meetings: QuerySet[Meeting]) -> Iterator[tuple[str, str, str]]:
         yield from ((path, name, number) for name, holds in is_so.items() if holds)
 
 
-def counted(meetings: QuerySet[Meeting]) -> dict[str, Counted]:
+def compute_meeting_statistics(meetings: QuerySet[Meeting]) -> dict[str, MeetingStatistics]:
     """Compute the meeting figures by place path, in seven queries however many meetings there are."""
-    found: dict[str, Counted] = defaultdict(Counted)
+    found: dict[str, MeetingStatistics] = defaultdict(MeetingStatistics)
     for path, n in meetings.order_by().values_list("place_path").annotate(n=Count("pk")):
         found[path].held = n
     seats = Attendance.objects.filter(meeting__in=meetings).order_by()
     for path, capacity, n in seats.values_list("meeting__place_path", "capacity").annotate(n=Count("pk")):
         name = next(name for name, (_title, capacities) in PEOPLE.items() if capacity in capacities)
         found[path].people[name] += n
-    for path, name, number in _came_of(meetings):
+    for path, name, number in _list_matter_outcomes(meetings):
         found[path].matters[name].add(number)
     return found
 
 
-def _year(request: Request, today: date) -> int:
+def _get_requested_year(request: Request, today: date) -> int:
     asked = request.GET.get("year", "")
     year = int(asked) if asked.isascii() and asked.isdecimal() and len(asked) == 4 else today.year
     return min(max(year, FIRST_YEAR), today.year + 1)
 
 
-def _places(viewer: Viewer) -> list[Place]:
-    return list(places_for(viewer, "meeting.call"))
+def _list_viewer_places(viewer: Viewer) -> list[Place]:
+    return list(list_permitted_places(viewer, "meeting.call"))
 
 
-def _link_rows(name: str, year: int, place: Place | None = None) -> str:
+def _build_figure_rows_url(name: str, year: int, place: Place | None = None) -> str:
     return (
         reverse("talk-rows", args=[name])
         + "?"
@@ -168,21 +170,23 @@ def _link_rows(name: str, year: int, place: Place | None = None) -> str:
 
 
 def _build_figure_column(position: int, year: int) -> Column:
-    name, title, _none = Counted().cells()[position]
+    name, title, _none = MeetingStatistics().cells()[position]
     return Column(
-        title, lambda row: Cell(row.figures[position][2], href=_link_rows(name, year, row.place)), numeric=True
+        title,
+        lambda row: Cell(row.figures[position][2], href=_build_figure_rows_url(name, year, row.place)),
+        numeric=True,
     )
 
 
-@page(verb="meeting.call")
-def talks(request: Request) -> HttpResponse:
+@declare_page_access(verb="meeting.call")
+def show_yearly_meeting_report(request: Request) -> HttpResponse:
     """Show a year's meeting figures by community."""
-    viewer, today = request.viewer, local_day(timezone.now())
-    year = _year(request, today)
-    found, whole, rows = counted(held(viewer, year)), Counted(), []
-    for place in _places(viewer):
+    viewer, today = request.viewer, to_local_date(timezone.now())
+    year = _get_requested_year(request, today)
+    found, whole, rows = compute_meeting_statistics(list_meetings_held(viewer, year)), MeetingStatistics(), []
+    for place in _list_viewer_places(viewer):
         if place.path in found or place.kind != Kind.STREET:
-            one = found.get(place.path, Counted())
+            one = found.get(place.path, MeetingStatistics())
             whole.add(one)
             rows.append(PlaceRow(place, one.cells()))
     listing = Listing(
@@ -196,7 +200,7 @@ def talks(request: Request) -> HttpResponse:
         export=Export(NOBODY),
         links=[Link(str(other), f"?year={other}", icon) for other, icon in _list_other_years(year, today)],
     )
-    figures = {name: (title, n, _link_rows(name, year)) for name, title, n in whole.cells()}
+    figures = {name: (title, n, _build_figure_rows_url(name, year)) for name, title, n in whole.cells()}
     lesser = [figures.pop("power"), figures.pop("others")]
     return serve_list(request, listing, "portal/talks.html", {"figures": figures.values(), "lesser": lesser})
 
@@ -210,14 +214,16 @@ def _build_matter_cell(row: Matter) -> Cell:
     return Cell(row.title, href=reverse("voice:thread", args=[row.thread.number]), note=row.thread.number)
 
 
-@page(verb="meeting.call")
-def talk_rows(request: Request, what: str) -> HttpResponse:
+@declare_page_access(verb="meeting.call")
+def list_meeting_report_rows(request: Request, what: str) -> HttpResponse:
     """List the meetings or the matters behind one figure of the yearly meeting report."""
-    viewer, today = request.viewer, local_day(timezone.now())
-    year, places = _year(request, today), _places(viewer)
+    viewer, today = request.viewer, to_local_date(timezone.now())
+    year, places = _get_requested_year(request, today), _list_viewer_places(viewer)
     place = next((one for one in places if one.path == request.GET.get("place")), None)
     # the street's own meetings stand at the street, not all that lie below it
-    meetings = held(viewer, year).filter(place_path=place.path) if place else held(viewer, year)
+    meetings = (
+        list_meetings_held(viewer, year).filter(place_path=place.path) if place else list_meetings_held(viewer, year)
+    )
     listing = partial(
         Listing,
         subtitle=place.title if place else "",
@@ -234,8 +240,8 @@ def talk_rows(request: Request, what: str) -> HttpResponse:
         return serve_list(request, listing(title=title, rows=rows, columns=columns, export=listing_of_meetings.EXPORT))
     if what not in MATTERS:
         raise Http404
-    numbers = {number for _path, name, number in _came_of(meetings) if name == what}
-    matters = gate.visible(Matter.objects.filter(thread__number__in=numbers), viewer, "list")
+    numbers = {number for _path, name, number in _list_matter_outcomes(meetings) if name == what}
+    matters = gate.filter_visible(Matter.objects.filter(thread__number__in=numbers), viewer, "list")
     return serve_list(
         request,
         listing(
@@ -244,7 +250,7 @@ def talk_rows(request: Request, what: str) -> HttpResponse:
             columns=[
                 Column(pgettext_lazy("kind", "事项"), _build_matter_cell, sort="title"),
                 Column(_("承办单位"), lambda row: row.holder.title, sort="holder__name"),
-                Column(_("受理日期"), lambda row: local_day(row.opened_at), sort="opened_at"),
+                Column(_("受理日期"), lambda row: to_local_date(row.opened_at), sort="opened_at"),
             ],
             export=Export(NOBODY, promise_table if request.GET.get("list") == "promises" else matter_table),
         ),

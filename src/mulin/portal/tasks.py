@@ -13,13 +13,13 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from mulin.core.access.actions.tasks import take_tasks
+from mulin.core.access.actions.tasks import claim_or_release_tasks
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.grid_filters import GridListing
-from mulin.core.places.queries import community_path, homes, prefixes
+from mulin.core.places.queries import get_community_path, list_cached_communities, list_path_prefixes
 from mulin.core.records import owed
-from mulin.core.submit import press
+from mulin.core.submit import refusal_as_message
 from mulin.core.workbench import (
     Action,
     BulkAction,
@@ -29,39 +29,43 @@ from mulin.core.workbench import (
     DateFilter,
     Link,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
     serve_list,
 )
 from mulin.core.workbench.filters import Filter
-from mulin.portal.todo.rows import VIEWS, Item, describe_items, list_items, select_items
+from mulin.portal.todo.rows import TASK_VIEW_FILTERS, TaskItem, add_task_details, filter_tasks_by_view, list_task_items
 
 
-def spans_communities(viewer: Viewer) -> bool:
+def has_several_communities(viewer: Viewer) -> bool:
     """Return whether the viewer works in more than one community."""
-    paths = {community_path(grant.path) for grant in viewer.grants}
-    return len(paths) > 1 or any(len(prefixes(path)) == 1 for path in paths)
+    paths = {get_community_path(grant.path) for grant in viewer.grants}
+    return len(paths) > 1 or any(len(list_path_prefixes(path)) == 1 for path in paths)
 
 
-def name_scope(viewer: Viewer) -> str:
+def get_all_tasks_tab_label(viewer: Viewer) -> str:
     """Return the label of the tab that shows all of the viewer's tasks."""
     if not viewer.grants:
         return _("本单位")
-    if any(len(prefixes(grant.path)) == 1 for grant in viewer.grants):
+    if any(len(list_path_prefixes(grant.path)) == 1 for grant in viewer.grants):
         return _("全街道")
-    return _("全部") if spans_communities(viewer) else _("本社区")
+    return _("全部") if has_several_communities(viewer) else _("本社区")
 
 
-def _claim(request: Request, now: datetime) -> HttpResponse:
+def _handle_claim_button(request: Request, now: datetime) -> HttpResponse:
     """Handle a row's buttons: claim or release one task, or claim a group's tasks that have no assignee."""
     viewer, data = request.viewer, request.POST
     taking, view = "leave" not in data, data.get("view", "")
     tokens = [data.get("take" if taking else "leave", "")]
     if "pile" in data:
-        pile = (item for item in select_items(list_items(viewer, now), view) if item.task.kind.name == data["pile"])
+        pile = (
+            item
+            for item in filter_tasks_by_view(list_task_items(viewer, now), view)
+            if item.task.kind.name == data["pile"]
+        )
         tokens = [item.token for item in pile if item.is_unclaimed and item.hand.head]
-    with press(request):
-        count = take_tasks(tokens=tokens, taking=taking, by=viewer, now=now)
+    with refusal_as_message(request):
+        count = claim_or_release_tasks(tokens=tokens, taking=taking, by=viewer, now=now)
         messages.success(
             request,
             ngettext("已认领 %(n)s 项。", "已认领 %(n)s 项。", count) % {"n": count}
@@ -69,21 +73,21 @@ def _claim(request: Request, now: datetime) -> HttpResponse:
             else _("已取消认领，同事可以接手。"),
         )
     if data.get("back") == "today":
-        return redirect(reverse("desk", query={"view": view} if view in VIEWS else None))
+        return redirect(reverse("desk", query={"view": view} if view in TASK_VIEW_FILTERS else None))
     return redirect(request.get_full_path())
 
 
-def _build_claim(viewer: Viewer, now: datetime, items: list[Item], *, taking: bool) -> Action:
+def _build_bulk_claim_action(viewer: Viewer, now: datetime, items: list[TaskItem], *, taking: bool) -> Action:
     return Action(
         _("认领") if taking else _("取消认领"),
-        lambda _form: take_tasks(tokens=[item.token for item in items], taking=taking, by=viewer, now=now),
+        lambda _form: claim_or_release_tasks(tokens=[item.token for item in items], taking=taking, by=viewer, now=now),
         note=_("同事会看到由您经办，同事已认领的也转给您。指定了经办人的待办不变。")
         if taking
         else _("只取消您自己认领的，同事可以接手。"),
     )
 
 
-def _show_handler(item: Item) -> Cell:
+def _build_assignee_cell(item: TaskItem) -> Cell:
     hand = item.hand
     if hand.grid:
         return Cell(hand.name, note=_("网格员，未认领"))
@@ -92,7 +96,7 @@ def _show_handler(item: Item) -> Cell:
     return Cell(hand.name, note="" if hand.taken else _("上一步经办"))
 
 
-def _build_filters(request: Request, items: list[Item]) -> list[Filter]:
+def _build_filters(request: Request, items: list[TaskItem]) -> list[Filter]:
     names = {item.task.kind.name for item in items} | set(request.GET.getlist("kind"))
     views = {"mine": _("我的"), "late": _("逾期"), "today": _("今天到期"), "week": _("7 天内到期")}
     filters: list[Filter] = [
@@ -100,59 +104,66 @@ def _build_filters(request: Request, items: list[Item]) -> list[Filter]:
         ChoiceFilter(
             "kind",
             _("类别"),
-            [(kind.name, kind.title) for kind in owed.kinds() if kind.name in names],
+            [(kind.name, kind.title) for kind in owed.list_task_types() if kind.name in names],
             "task__kind__name",
         ),
         ChoiceFilter(
             "view",
             _("范围"),
             views.items(),
-            apply=lambda rows, ticked: [item for item in rows if any(VIEWS[view](item) for view in ticked)],
+            apply=lambda rows, ticked: [item for item in rows if any(TASK_VIEW_FILTERS[view](item) for view in ticked)],
         ),
         DateFilter(_("时限"), "task__due"),
     ]
-    if spans_communities(request.viewer):
-        filters.append(ChoiceFilter("place", _("社区"), [(one.path, one.title) for one in homes()], "community_path"))
+    if has_several_communities(request.viewer):
+        filters.append(
+            ChoiceFilter(
+                "place", _("社区"), [(one.path, one.title) for one in list_cached_communities()], "community_path"
+            )
+        )
     return filters
 
 
-@page(signed_in=True, post=True)
-def task_list(request: Request) -> HttpResponse:
+@declare_page_access(signed_in=True, post=True)
+def list_viewer_tasks(request: Request) -> HttpResponse:
     """List the viewer's tasks individually, with filters and bulk claiming."""
     viewer, now = request.viewer, timezone.now()
     if {"take", "leave", "pile"} & request.POST.keys():
-        return _claim(request, now)
-    items, staff = list_items(viewer, now), bool(viewer.grants)
+        return _handle_claim_button(request, now)
+    items, staff = list_task_items(viewer, now), bool(viewer.grants)
     grids = GridListing(request, "people.read", "task__place")
 
-    def add_details(shown: list[Item]) -> list[Item]:
-        describe_items(shown, viewer, now, named=shown)
+    def add_details(shown: list[TaskItem]) -> list[TaskItem]:
+        add_task_details(shown, viewer, now, named=shown)
         return shown
 
-    def build_task_cell(item: Item) -> Cell:
+    def build_task_cell(item: TaskItem) -> Cell:
         return Cell(item.label, href=item.task.url, tags=((_("紧急"), "urgent"),) if item.task.kind.urgent else ())
 
     tabs = {"?view=mine": _("我的")} if staff else {}
-    tabs |= {"?": name_scope(viewer), "?view=late": _("逾期")}
+    tabs |= {"?": get_all_tasks_tab_label(viewer), "?view=late": _("逾期")}
     listing = Listing(
         title=_("待办明细"),
         parent=Link(_("待办"), reverse("desk")),
         rows=items,
         prepare=add_details,
-        views=[ListView(label, href, len(select_items(items, href.partition("=")[2]))) for href, label in tabs.items()],
+        views=[
+            ListTab(label, href, len(filter_tasks_by_view(items, href.partition("=")[2])))
+            for href, label in tabs.items()
+        ],
         filters=[*_build_filters(request, items), grids.build_filter()],
         columns=[
             Column(_("待办"), build_task_cell),
             Column(_("对象 / 地点"), lambda item: Cell(item.whom, note=item.where) if item.whom else item.where),
-            Column(_("社区"), "community", sort="community_path", shown=spans_communities(viewer)),
+            Column(_("社区"), "community", sort="community_path", shown=has_several_communities(viewer)),
             grids.build_column(),
             Column(_("时限"), "deadline", sort="task__due"),
-            Column(_("经办人"), _show_handler, sort="hand__name", shown=staff),
+            Column(_("经办人"), _build_assignee_cell, sort="hand__name", shown=staff),
         ],
         key="token" if staff else "",
         bulk={
-            "take": BulkAction(_("认领"), partial(_build_claim, viewer, now, taking=True)),
-            "leave": BulkAction(_("取消认领"), partial(_build_claim, viewer, now, taking=False)),
+            "take": BulkAction(_("认领"), partial(_build_bulk_claim_action, viewer, now, taking=True)),
+            "leave": BulkAction(_("取消认领"), partial(_build_bulk_claim_action, viewer, now, taking=False)),
         },
         urgent=lambda item: item.task.kind.urgent,
         export=None,  # each app exports its own rows, under its own rules of disclosure

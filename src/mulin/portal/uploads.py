@@ -18,7 +18,7 @@ FIELD_BYTES = 2**16  # room for the text beside one large file
 READ_BYTES = 10 * FORM_BYTES  # a video chosen by mistake is still read past, to reach the fields behind it
 
 
-class Discard(FileUploadHandler):
+class DiscardingUploadHandler(FileUploadHandler):
     """An upload handler that stores nothing and notes the field name of each file."""
 
     def __init__(self) -> None:
@@ -33,7 +33,7 @@ class Discard(FileUploadHandler):
         self.fields.append(self.field_name)
 
 
-def _limit_large_file(request: HttpRequest, length: int, most: int, refuse: View) -> HttpResponse | None:
+def _refuse_oversized_file(request: HttpRequest, length: int, most: int, refuse: View) -> HttpResponse | None:
     if length <= most + FIELD_BYTES:
         return None
     if length <= READ_BYTES:  # a browser shows an answer only once it has sent everything
@@ -51,13 +51,13 @@ class UploadLimitMiddleware(MiddlewareMixin):
         if not length.isdecimal() or int(length) <= FORM_BYTES:
             return None
         if hasattr(view, "large_file") and view.admission.admits(cast("Request", request).viewer):
-            return _limit_large_file(request, int(length), *view.large_file)
+            return _refuse_oversized_file(request, int(length), *view.large_file)
         if int(length) > READ_BYTES:
             raise RequestDataTooBig
-        discard = Discard()
+        discard = DiscardingUploadHandler()
         request.upload_handlers = [discard]
-        kept = errors.resendable(request)
-        return errors.too_large(
+        kept = errors.build_resend_context(request)
+        return errors.render_too_large_page(
             request,
             **kept,
             files={name: discard.fields.count(name) > 1 for name in discard.fields},

@@ -8,7 +8,7 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import ngettext_lazy
 
-PLAIN: dict[type[forms.Field], dict[str, Any]] = {
+PLAIN_ERROR_MESSAGES: dict[type[forms.Field], dict[str, Any]] = {
     forms.Field: {"required": _("这里还没有填")},
     forms.ChoiceField: {"invalid_choice": _("请从列出的里面选一样")},
     forms.MultipleChoiceField: {"invalid_choice": _("请从列出的里面选")},
@@ -23,7 +23,7 @@ PLAIN: dict[type[forms.Field], dict[str, Any]] = {
 }
 
 
-def speak_plainly() -> None:
+def install_plain_error_messages() -> None:
     """Replace the default error messages of Django's form fields; a form's own messages are kept."""
-    for field, words in PLAIN.items():
+    for field, words in PLAIN_ERROR_MESSAGES.items():
         field.default_error_messages = {**field.default_error_messages, **words}

@@ -51,10 +51,10 @@ def _messages(args: argparse.Namespace) -> int:
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.places.queries import communities, street  # noqa: PLC0415
+    from mulin.core.places.queries import find_subdistrict, list_communities  # noqa: PLC0415
     from mulin.project import messages, spreadsheet  # noqa: PLC0415
 
-    place = communities().filter(code=args.community).first() if args.community else street()
+    place = list_communities().filter(code=args.community).first() if args.community else find_subdistrict()
     if place is None:
         print("还没有这个社区；先建好街道和社区（mulin demo，或导入地方）。")
         return 2

@@ -2,10 +2,12 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 from mulin.project.checklist.progress import manages_street
 
-register(Entry("checklist:steps", pgettext_lazy("menu", "开通清单"), Group.SETTINGS, 50, when=manages_street))
+register(MenuEntry("checklist:steps", pgettext_lazy("menu", "开通清单"), MenuGroup.SETTINGS, 50, when=manages_street))
 register(
-    Entry("upkeep", pgettext_lazy("menu", "运行状态"), Group.SETTINGS, 40, verbs=("system.run",), tasks=("upkeep.",))
+    MenuEntry(
+        "upkeep", pgettext_lazy("menu", "运行状态"), MenuGroup.SETTINGS, 40, verbs=("system.run",), tasks=("upkeep.",)
+    )
 )

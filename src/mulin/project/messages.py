@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 from pathlib import Path
 
-from mulin.core.csv_export import as_csv
+from mulin.core.csv_export import build_csv
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.project.imports import console, history, memory, returned
@@ -156,4 +156,4 @@ def write_rejects(path: Path, outcome: Outcome) -> None:
     names = list(dict.fromkeys(name for _line, _why, cells in outcome.rejected for name in cells))
     rows = [[line, why, *(cells.get(name, "") for name in names)] for line, why, cells in outcome.rejected]
     above = [[returned.format_choices(outcome.choices)]] if outcome.choices else []
-    path.write_bytes(as_csv([*above, ["行号", "退回的原因", *names], *rows]))
+    path.write_bytes(build_csv([*above, ["行号", "退回的原因", *names], *rows]))

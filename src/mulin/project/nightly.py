@@ -12,11 +12,11 @@ from mulin.apps.reports.actions import topics
 from mulin.apps.voice.actions import learning
 from mulin.core import jobs, measuring, servers
 from mulin.core.gate import SYSTEM
-from mulin.core.jobs.asking import FARTHEST
+from mulin.core.jobs.asking import MAX_LEAD_TIME
 from mulin.core.jobs.models import Job
-from mulin.core.jobs.work import Work
+from mulin.core.jobs.work import JobRun
 from mulin.core.records import checks, retention_job
-from mulin.core.records.days import ZONE, local_day
+from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.registry import Registry
 
 VERIFY = "verify"
@@ -47,7 +47,7 @@ def find_delay() -> timedelta:
     Installations on one PostgreSQL server are numbered in order of creation, so up to sixty get different
     delays.
     """
-    if settings.MULIN_NIGHT_MINUTE is not None or not servers.may_be_several():
+    if settings.MULIN_NIGHT_MINUTE is not None or not servers.supports_multiple_servers():
         return timedelta(minutes=settings.MULIN_NIGHT_MINUTE or 0)
     with connection.cursor() as cursor:
         cursor.execute(
@@ -62,33 +62,33 @@ def find_delay() -> timedelta:
 
 def ask_due(now: datetime) -> None:
     """Queue each nightly job whose hour has passed today, so that a missed night is caught up in the morning."""
-    clock, day, schedule = now.astimezone(ZONE).time(), local_day(now), list_schedule()
+    clock, day, schedule = now.astimezone(ZONE).time(), to_local_date(now), list_schedule()
     kinds = [kind for _hour, kind in schedule]
     # a night that was run under a clock far ahead must not count as done when its day comes
-    early = Job.objects.filter(kind__in=kinds, asked_at__gt=now + FARTHEST).exclude(key=None)
+    early = Job.objects.filter(kind__in=kinds, asked_at__gt=now + MAX_LEAD_TIME).exclude(key=None)
     if early.exists():
         early.update(key=None)
     delay = find_delay()
     for hour, kind in schedule:
         if clock >= (datetime.combine(day, hour) + delay).time():
-            jobs.ask(kind, by=SYSTEM, now=now, key=f"{kind}:{day.isoformat()}")
+            jobs.enqueue_job(kind, by=SYSTEM, now=now, key=f"{kind}:{day.isoformat()}")
 
 
-def verify(work: Work) -> None:
+def verify(work: JobRun) -> None:
     """Verify the whole register and report the number of findings; `mulin verify` prints the details.
 
     Staff may be writing meanwhile, so a finding counts only if a second pass finds it too.
     """
     with work.held():
-        found = set(checks.findings())
+        found = set(checks.run_integrity_checks())
         if found:
-            found &= set(checks.findings())
-        rows = sum(check.size() for check in checks.all_checks())
+            found &= set(checks.run_integrity_checks())
+        rows = sum(check.size() for check in checks.list_integrity_checks())
     work.report_counters(found=len(found), rows=rows)
 
 
 def register() -> None:
     """Register the nightly retention and verification jobs."""
-    retention_job.register()
+    retention_job.register_retention_job()
     tells = {"found": _("不对的地方"), "rows": _("核对的行数")}
     jobs.register(VERIFY, verify, title=_("每夜核对台账"), tells=tells)

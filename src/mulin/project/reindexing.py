@@ -19,6 +19,6 @@ def run(args: argparse.Namespace) -> int:  # noqa: ARG001
     from mulin.core.records import search  # noqa: PLC0415
     from mulin.project.verifying import bar  # noqa: PLC0415
 
-    count = search.rebuild(progress=bar)
+    count = search.rebuild_search_index(progress=bar)
     print(f"\n✓ 检索重建好了：{count} 条 · {count} texts indexed")  # noqa: T201 - what the command says
     return 0

@@ -30,15 +30,16 @@ def build_message(to: str, form: str, now: datetime) -> Message:
     """Build a test notification of the given form that nobody can mistake for a real one."""
     from django.conf import settings  # noqa: PLC0415
 
-    from mulin.core.notifications.message import of_text  # noqa: PLC0415
-    from mulin.core.notifications.short_forms import Form, Short  # noqa: PLC0415
+    from mulin.core.notifications.message import build_text_message  # noqa: PLC0415
+    from mulin.core.notifications.short_forms import ShortMessage, TemplateKind  # noqa: PLC0415
 
-    short = Short("测试消息，不用理会", Form(form))
-    if form not in (Form.NEWS, Form.ALARM):
-        was = now if form == Form.MOVED else None
+    short = ShortMessage("测试消息，不用理会", TemplateKind(form))
+    if form not in (TemplateKind.NEWS, TemplateKind.ALARM):
+        was = now if form == TemplateKind.MOVED else None
         short = replace(short, title="测试", event="测试", when=now + timedelta(days=1), was=was, place="测试地点")
     return replace(
-        of_text(to, "这是睦邻的测试消息，不用理会。", uuid4().hex, now, short), link=f"{settings.MULIN_ORIGIN}/"
+        build_text_message(to, "这是睦邻的测试消息，不用理会。", uuid4().hex, now, short),
+        link=f"{settings.MULIN_ORIGIN}/",
     )
 
 
@@ -48,21 +49,23 @@ def run(args: argparse.Namespace) -> int:
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.core.notifications import ports  # noqa: PLC0415
-    from mulin.core.notifications.models import Way  # noqa: PLC0415
+    from mulin.core.notifications.models import Channel  # noqa: PLC0415
 
-    way = Way(args.way or ("email" if "@" in args.to else "wechat" if ports.OPENID.fullmatch(args.to) else "sms"))
-    name = ports.PORTS[way]
-    fault = ports.misconfigured(way)
-    if fault or (gateway := ports.port(way)) is None:
+    way = Channel(args.way or ("email" if "@" in args.to else "wechat" if ports.OPENID.fullmatch(args.to) else "sms"))
+    name = ports.GATEWAY_SETTINGS[way]
+    fault = ports.find_gateway_setting_error(way)
+    if fault or (gateway := ports.find_channel_backend(way)) is None:
         sys.stderr.write(" ".join(fault or (f"请先设好 {name}。", f"Set {name} first.")) + "\n")
         return 2
-    message = ports.fit(gateway, build_message(args.to, args.form, timezone.now()))
+    message = ports.fit_message_to_backend(gateway, build_message(args.to, args.form, timezone.now()))
     try:
-        ports.hand_over(gateway, message)
+        ports.send_through_backend(gateway, message)
     except OSError as error:
         sys.stderr.write(f"没有发出去：{error}\nNot sent. See docs/gateways.md.\n")
         return 1
-    sys.stdout.write(f"已经交给 {name}={ports.named(way)}，请看收到了没有。 Handed over; see whether it arrives.\n")
+    sys.stdout.write(
+        f"已经交给 {name}={ports.get_backend_setting(way)}，请看收到了没有。 Handed over; see whether it arrives.\n"
+    )
     if not message.whole:
         sys.stdout.write("模板放不下消息的内容，社工还得打电话。 The template cannot carry the content.\n")
     return 0

@@ -15,21 +15,21 @@ SILENCE = timedelta(minutes=10)
 
 def publish_server_report(now: datetime, **facts: Any) -> None:
     """Merge facts into this server's status report in the shared storage."""
-    if servers.may_be_several():
+    if servers.supports_multiple_servers():
         name = f"{FOLDER}{servers.get_server_id()}.json"
         report = _load(name) | facts | {"id": servers.get_server_id(), "server": servers.describe_server()}
-        storage.save(name, json.dumps(report | {"at": now.isoformat()}, ensure_ascii=False).encode())
+        storage.save_file(name, json.dumps(report | {"at": now.isoformat()}, ensure_ascii=False).encode())
 
 
 def _load(name: str) -> dict[str, Any]:
     with suppress(ValueError, TypeError):
-        return dict(json.loads(storage.read(name) or b""))
+        return dict(json.loads(storage.read_file(name) or b""))
     return {}
 
 
 def load_all() -> list[dict[str, Any]]:
     """Return every server's report; none while the store is unreachable, which has its own alarm."""
-    if not servers.may_be_several():
+    if not servers.supports_multiple_servers():
         return []
     try:
         reports = [_load(file.name) for file in storage.list_files(FOLDER) if file.name.endswith(".json")]

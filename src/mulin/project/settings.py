@@ -210,7 +210,7 @@ TEMPLATES = [
                 "django.template.context_processors.request",
                 "django.template.context_processors.i18n",
                 "django.contrib.messages.context_processors.messages",
-                "mulin.portal.frame.frame",
+                "mulin.portal.frame.build_layout_context",
             ],
             # cotton and partials each insert loaders of their own, and the last one wins: so both are named by hand
             "builtins": [
@@ -250,7 +250,7 @@ AUTH_PASSWORD_VALIDATORS = [
     {"NAME": "django.contrib.auth.password_validation.UserAttributeSimilarityValidator"},
     {"NAME": "django.contrib.auth.password_validation.MinimumLengthValidator", "OPTIONS": {"min_length": 10}},
     {"NAME": "django.contrib.auth.password_validation.CommonPasswordValidator"},
-    {"NAME": "mulin.core.access.habits.HabitValidator"},
+    {"NAME": "mulin.core.access.habits.PredictablePasswordValidator"},
 ]
 LOGIN_URL = "/in/"
 OTP_TOTP_ISSUER = "Mulin"
@@ -260,7 +260,7 @@ SESSION_COOKIE_HTTPONLY = True
 SESSION_COOKIE_SAMESITE = "Lax"
 SESSION_COOKIE_SECURE = CSRF_COOKIE_SECURE = HTTPS
 SESSION_COOKIE_NAME, CSRF_COOKIE_NAME = ("__Host-session", "__Host-csrf") if HTTPS else ("session", "csrf")
-CSRF_FAILURE_VIEW = "mulin.portal.errors.csrf"
+CSRF_FAILURE_VIEW = "mulin.portal.errors.handle_csrf_failure"
 SECURE_SSL_REDIRECT = HTTPS
 SECURE_HSTS_SECONDS = 31536000 if HTTPS else 0
 SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https") if HTTPS else None

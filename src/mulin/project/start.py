@@ -22,10 +22,10 @@ from mulin.apps.voice.actions.slips import make_secret
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.apps.voice.views.remembering import remember
-from mulin.core.access.actions import step_into
+from mulin.core.access.actions import sign_in_as_demo_user
 from mulin.core.access.models import Card, Login
-from mulin.core.language import in_english
-from mulin.core.pages import Request, View, page
+from mulin.core.language import is_english_active
+from mulin.core.pages import Request, View, declare_page_access
 from mulin.project.demo import borrowing, build, telling, year
 from mulin.project.demo.cast import PASSWORD
 from mulin.project.demo.map import svg
@@ -148,13 +148,13 @@ def card_and_pin() -> tuple[Card, str] | None:
     return None
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 @demo_only
 def start(request: Request) -> HttpResponse:
     """Show the demo's roles, with the credentials that each needs."""
     built = need_demo()
     number, secret = slip_of(slip_story())
-    english, today = in_english(), timezone.localdate()
+    english, today = is_english_active(), timezone.localdate()
     context = {
         "built": built,
         "english": english,
@@ -169,7 +169,7 @@ def start(request: Request) -> HttpResponse:
     return render(request, "project/start.html", context)
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 @demo_only
 def step(request: Request, role: str) -> HttpResponse:
     """Sign in as a demo role; a GET only redirects to the start page."""
@@ -185,7 +185,7 @@ def step(request: Request, role: str) -> HttpResponse:
     login = Login.objects.filter(username=chosen.username, is_active=True).first()
     if login is None:
         raise Http404
-    step_into(request, login)
+    sign_in_as_demo_user(request, login)
     return redirect(chosen.to)
 
 
@@ -201,7 +201,7 @@ def _with_card(request: Request) -> HttpResponse:
     login = Login.objects.filter(person=found[0].person).first() if found else None
     if login is None:
         raise Http404
-    step_into(request, login)
+    sign_in_as_demo_user(request, login)
     return redirect("home")
 
 
@@ -209,5 +209,5 @@ def _as_keeper(request: Request) -> HttpResponse:
     login = Login.objects.filter(person__offices__group__key=borrowing.KEEPERS).first()
     if login is None:
         raise Http404
-    step_into(request, login)
+    sign_in_as_demo_user(request, login)
     return redirect("sharing:line")

@@ -68,7 +68,7 @@ def let_in(*, name: str, username: str, street_name: str, code: str, now: dateti
     from mulin.core.access import actions  # noqa: PLC0415
     from mulin.core.access.models import Login  # noqa: PLC0415
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.records.days import local_day  # noqa: PLC0415
+    from mulin.core.records.days import to_local_date  # noqa: PLC0415
     from mulin.core.refusals import Refusal  # noqa: PLC0415
     from mulin.project.checklist.progress import begin_setup  # noqa: PLC0415
 
@@ -80,12 +80,12 @@ def let_in(*, name: str, username: str, street_name: str, code: str, now: dateti
         if known is None:
             known = actions.create_staff_login(username=username, display_name=name, place=street, by=SYSTEM, now=now)
             actions.grant_role(known, role=ROLE, place=street, by=SYSTEM, now=now)
-        elif not known.role_grants.current(local_day(now)).filter(role=ROLE).exists():
+        elif not known.role_grants.current(to_local_date(now)).filter(role=ROLE).exists():
             raise Refusal(_("登录名“%(name)s”是别人的，请用 --login 另起一个。") % {"name": username})
         else:
             actions.enable_login(known, by=SYSTEM, now=now)
             actions.reset_second_factor(known, by=SYSTEM, now=now)
-        return known.username, actions.give_first_password(known, by=SYSTEM, now=now)
+        return known.username, actions.issue_initial_password(known, by=SYSTEM, now=now)
 
 
 def ensure_street(name: str, code: str, now: datetime) -> Place:
@@ -96,18 +96,20 @@ def ensure_street(name: str, code: str, now: datetime) -> Place:
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.places.actions import add_place  # noqa: PLC0415
     from mulin.core.places.models import Kind  # noqa: PLC0415
-    from mulin.core.places.queries import street  # noqa: PLC0415
-    from mulin.core.practices.actions import start_small  # noqa: PLC0415
-    from mulin.core.practices.state import load_switches  # noqa: PLC0415
+    from mulin.core.places.queries import find_subdistrict  # noqa: PLC0415
+    from mulin.core.practices.actions import disable_optional_features  # noqa: PLC0415
+    from mulin.core.practices.state import load_feature_switches  # noqa: PLC0415
     from mulin.core.refusals import Refusal  # noqa: PLC0415
 
-    found = street()
+    found = find_subdistrict()
     if found is not None:
-        if not (Login.objects.exists() or load_switches().settings):  # made by an import, and nobody has used it yet
-            start_small(street=found, now=now)
+        if not (
+            Login.objects.exists() or load_feature_switches().settings
+        ):  # made by an import, and nobody has used it yet
+            disable_optional_features(street=found, now=now)
         return found
     if not (name and code):
         raise Refusal(_("还没有街道。请写上：mulin steward 姓名 --street 某某街道 --code BG"))
     made = add_place(parent=None, kind=Kind.STREET, code=code, name=name, by=SYSTEM, now=now)
-    start_small(street=made, now=now)
+    disable_optional_features(street=made, now=now)
     return made

@@ -15,9 +15,9 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from mulin import canon
-from mulin.core.records.days import day_text
+from mulin.core.records.days import build_daily_checksum_input
 from mulin.core.records.models import Day, Entry
-from mulin.core.records.writing import REGISTER, body, stamp
+from mulin.core.records.writing import REGISTER, build_entry_hash_input, format_chain_timestamp
 
 COLUMNS = "seq, number, verb, actor, behalf, at, payload, previous, hash"
 Row = tuple[int, str, str, str, str, str, str, str, str]
@@ -64,7 +64,7 @@ def _copy(upto: int) -> sqlite3.Connection:
     )
     scratch.executemany(
         "INSERT INTO entry VALUES (?,?,?,?,?,?,?,?,?)",
-        ((*row[:5], stamp(row[5]), *row[6:]) for row in rows.iterator(chunk_size=2000)),
+        ((*row[:5], format_chain_timestamp(row[5]), *row[6:]) for row in rows.iterator(chunk_size=2000)),
     )
     return scratch
 
@@ -75,7 +75,7 @@ def _rows(scratch: sqlite3.Connection, since: int = 0) -> Iterator[Row]:
 
 def _hash(row: Row, previous: str) -> str:
     seq, number, verb, actor, behalf, at, payload, _previous, _stored = row
-    text = body(
+    text = build_entry_hash_input(
         seq=seq,
         number=number,
         verb=verb,
@@ -97,7 +97,7 @@ def _verify(scratch: sqlite3.Connection, day: Day, before: str) -> Outcome:
             broken = row[0]
         head = stored
     heads[REGISTER] = {"seq": heads[REGISTER]["seq"], "head": head}
-    return Outcome(broken, canon.code(day_text(day.date, canon.dumps(heads), before)), day.code)
+    return Outcome(broken, canon.code(build_daily_checksum_input(day.date, canon.dumps(heads), before)), day.code)
 
 
 def _change(scratch: sqlite3.Connection, seq: int, word: str, other: str) -> None:

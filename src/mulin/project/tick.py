@@ -17,13 +17,13 @@ from mulin.apps.timebank.actions import leaving as help_leaving
 from mulin.apps.voice.actions import clocks, judging
 from mulin.core import servers
 from mulin.core.access import limits
-from mulin.core.access.actions import seal_looks_until
+from mulin.core.access.actions import seal_pending_access_log
 from mulin.core.jobs import asking
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import delivery, watching
 from mulin.core.people import departures
-from mulin.core.people.identity_numbers import renew_encryption
-from mulin.core.records.days import local_day, seal_until
+from mulin.core.people.identity_numbers import reencrypt_identity_numbers
+from mulin.core.records.days import record_missing_daily_checksums, to_local_date
 from mulin.core.storage import StorageUnavailable
 from mulin.project import nightly
 from mulin.project.district import reading
@@ -34,7 +34,7 @@ log = logging.getLogger(__name__)
 
 def tick(now: datetime) -> None:
     """Apply all changes that are due by the clock: deadlines, reminders, seals, cleanup and nightly jobs."""
-    with servers.taking_turns(servers.TICK):
+    with servers.hold_cross_server_lock(servers.TICK):
         _do_what_is_due(now)
 
 
@@ -48,7 +48,7 @@ def _sweep_files(now: datetime) -> None:
 
 
 def _do_what_is_due(now: datetime) -> None:
-    departures.catch_up(now=now)
+    departures.end_rows_of_departed_people(now=now)
     enrolling.record_bare_names(now=now)
     judging.close_windows(now=now)
     clocks.end_pauses(now=now)
@@ -60,21 +60,21 @@ def _do_what_is_due(now: datetime) -> None:
     informing.remind(now=now)
     deciding.propose_ending(now=now)
     surveys.untie_due(now=now)
-    notifications.lapse(now=now)
-    delivery.ask_when_ready(now)
-    seal_looks_until(now=now)
-    limits.sweep(now=now)
-    renew_encryption()
+    notifications.expire_stale_notifications(now=now)
+    delivery.schedule_delivery_if_due(now)
+    seal_pending_access_log(now=now)
+    limits.delete_expired_rate_limits(now=now)
+    reencrypt_identity_numbers()
     _sweep_files(now)
-    asking.set_right(now=now)
-    asking.sweep(now=now)
+    asking.reset_far_future_jobs(now=now)
+    asking.delete_old_jobs(now=now)
     reviewing.appear(now=now)
     help_leaving.part(now=now)
     claims.lapse(now=now)
     lapsing.lapse(now=now)
     anchoring.anchor()
-    seal_until(local_day(now), now=now)
+    record_missing_daily_checksums(to_local_date(now), now=now)
     places.advance(now=now)  # after the seal: a draw needs the code of the day before
-    watching.check(now=now)
+    watching.check_arrangements(now=now)
     nightly.ask_due(now)
     reading.ask_due(now)

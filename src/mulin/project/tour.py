@@ -18,13 +18,13 @@ from mulin.apps.deliberation.models import Resolution
 from mulin.apps.deliberation.rules import room
 from mulin.apps.deliberation.rules.state import Vote
 from mulin.apps.voice.models import Evaluation, Matter, Voice
-from mulin.core.access.qr import svg as qr
-from mulin.core.meetings.rules import lost_words
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
+from mulin.core.access.qr import render_qr_svg as qr
+from mulin.core.meetings.rules import describe_missing_quorum
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Entry
-from mulin.core.records.queries import latest_day
-from mulin.core.records.writing import Line, lines_of, read
+from mulin.core.records.queries import find_latest_sealed_day
+from mulin.core.records.writing import EntryData, load_thread_entries, parse_entry_rows
 from mulin.project.demo.parking import MOTION
 from mulin.project.demo.stories import Step, Story, flagship
 from mulin.project.start import demo_only, need_demo, slip_of
@@ -59,7 +59,7 @@ class Moment:
     caption_en: str = ""
 
 
-def _moment(step: Step, row: Entry, line: Line, photos: dict[str, Attachment]) -> Moment:
+def _moment(step: Step, row: Entry, line: EntryData, photos: dict[str, Attachment]) -> Moment:
     name = "what" if step.do == "promise" else "text"
     kept = tuple(photos[name] for name in line.payload.get("photos", ()) if name in photos)
     return Moment(
@@ -78,8 +78,8 @@ def moments(story: Story, matter: Matter) -> dict[str, list[Moment]]:
     """Pair a demo story's steps with their register entries, grouped by kind of step."""
     rows = list(Entry.objects.filter(thread=matter.thread).order_by("seq"))
     photos = {row.sha256: row for row in Attachment.objects.filter(thread=matter.thread, audience=Attachment.PUBLIC)}
-    lines: dict[str, Iterator[tuple[Entry, Line]]] = {
-        verb: iter([pair for pair in zip(rows, read(rows), strict=True) if pair[1].verb == verb])
+    lines: dict[str, Iterator[tuple[Entry, EntryData]]] = {
+        verb: iter([pair for pair in zip(rows, parse_entry_rows(rows), strict=True) if pair[1].verb == verb])
         for verb in VERBS.values()
     }
     found: dict[str, list[Moment]] = defaultdict(list)
@@ -114,7 +114,7 @@ def council() -> Council | None:
     )
     if row is None:
         return None
-    lines = list(lines_of(row.meeting.thread))
+    lines = list(load_thread_entries(row.meeting.thread))
     before, _said = room.fold(takewhile(lambda line: line.verb != "broken_off", lines))
     after, said = room.fold(lines)
     vote = said.motions[str(row.motion.uuid)].vote
@@ -123,7 +123,7 @@ def council() -> Council | None:
     words = {}
     for language in ("zh-hans", "en"):
         with override(language):
-            words[language] = lost_words(before.procedure, before, after.broken[0].at)
+            words[language] = describe_missing_quorum(before.procedure, before, after.broken[0].at)
     units = {seat.unit for seat in after.seats.values() if seat.unit}
     return Council(row.meeting.thread.number, words["zh-hans"], words["en"], len(units), vote, row, row.voices)
 
@@ -146,9 +146,9 @@ def _context(request: Request, tampering: Tampering | None) -> dict[str, object]
         "matter": matter,
         "told": told,
         "judged": judged,
-        "answer_by": local_day(voice.recorded_at) + timedelta(days=7),
+        "answer_by": to_local_date(voice.recorded_at) + timedelta(days=7),
         "qr": qr(link, number),
-        "day": latest_day(),
+        "day": find_latest_sealed_day(),
         "tampering": tampering,
         "council": council(),
         "sheet": build_scene(),
@@ -156,14 +156,14 @@ def _context(request: Request, tampering: Tampering | None) -> dict[str, object]
     }
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 @demo_only
 def tour(request: Request) -> HttpResponse:
     """Show the one-minute tour of the demo."""
     return render(request, "project/tour.html", _context(request, None))
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 @demo_only
 def tamper(request: Request) -> HttpResponse:
     """Change one word in a scratch copy of the register and show the verification; nothing is stored."""

@@ -15,12 +15,12 @@ from mulin.apps.sheets.queries.opening import OpenForm, read_file
 from mulin.apps.sheets.queries.planning import build_plan
 from mulin.apps.sheets.queries.proposing import list_done_fills, propose_day_after
 from mulin.apps.sheets.rules.setup import SERIAL, Assignment, Setup
-from mulin.core.access.actions import step_into
+from mulin.core.access.actions import sign_in_as_demo_user
 from mulin.core.access.models import Login
-from mulin.core.access.viewers import viewer_of
-from mulin.core.pages import Request, page
+from mulin.core.access.viewers import build_login_viewer
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.project.demo.sheets import ALLOWANCE
 from mulin.project.start import demo_only, need_demo
 
@@ -50,7 +50,7 @@ def build_scene() -> Scene | None:
     if (cast := _find_cast()) is None:
         return None
     (form, login, place), now = cast, timezone.now()
-    viewer, data, whole = viewer_of(login, today=local_day(now)), bytes(form.blank), Setup.load(form.setup)
+    viewer, data, whole = build_login_viewer(login, today=to_local_date(now)), bytes(form.blank), Setup.load(form.setup)
     setup = replace(whole, slots={key: one if one.fact in SHOWN else Assignment() for key, one in whole.slots.items()})
     day = propose_day_after(None, list_done_fills(form, place).first(), now)
     opened = OpenForm(data, read_file(data, setup, viewer), setup, place, day, viewer, now)
@@ -67,7 +67,7 @@ def build_scene() -> Scene | None:
     return Scene(form.title, len(plan.lines), [slot.label for slot in columns], rows) if rows else None
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 @demo_only
 def fill(request: Request) -> HttpResponse:
     """Sign in as the demo's worker and start filling in the form; a GET only redirects to the tour."""
@@ -77,7 +77,7 @@ def fill(request: Request) -> HttpResponse:
     if (cast := _find_cast()) is None:
         raise Http404
     (form, login, place), now = cast, timezone.now()
-    step_into(request, login)
-    viewer = viewer_of(login, today=local_day(now))
+    sign_in_as_demo_user(request, login)
+    viewer = build_login_viewer(login, today=to_local_date(now))
     started = start_fill(upload=Upload(form.file_name, bytes(form.blank)), place=place, by=viewer, now=now)
     return redirect("sheets:fill", started.uuid)

@@ -6,23 +6,23 @@ from django.urls import URLPattern, URLResolver, include, path, re_path
 
 from mulin.apps.privacy import views as privacy
 from mulin.portal import figures, home, paper, register, search, tasks
-from mulin.portal.todo.page import show_todo
+from mulin.portal.todo.page import show_todo_page
 from mulin.project.installing.views import open_first_login
 
 urlpatterns: list[URLPattern | URLResolver] = [
-    path("", home.home, name="home"),
-    path("desk/", show_todo, name="desk"),
-    path("desk/tasks/", tasks.task_list, name="tasks"),
+    path("", home.show_home_page, name="home"),
+    path("desk/", show_todo_page, name="desk"),
+    path("desk/tasks/", tasks.list_viewer_tasks, name="tasks"),
     path("in/first/", open_first_login, name="first-steward"),
     path("privacy/", privacy.notice, name="privacy"),
-    path("search/", search.search, name="search"),
-    path("paper/", paper.forms, name="paper"),
-    path("paper/<slug:name>.pdf", paper.form_pdf, name="paper-form"),
-    path("register/", register.register, name="register"),
-    path("register/check/", register.check, name="register-check"),
-    path("register/days/", register.days, name="register-days"),
-    re_path(r"^photo/(?P<uuid>[0-9a-f-]{36})/$", register.photo, name="photo"),
-    path("figures/<slug:key>/", figures.figure, name="figure"),
+    path("search/", search.show_search_results, name="search"),
+    path("paper/", paper.list_paper_forms, name="paper"),
+    path("paper/<slug:name>.pdf", paper.download_paper_form, name="paper-form"),
+    path("register/", register.show_public_register, name="register"),
+    path("register/check/", register.check_printed_code, name="register-check"),
+    path("register/days/", register.list_daily_codes, name="register-days"),
+    re_path(r"^photo/(?P<uuid>[0-9a-f-]{36})/$", register.serve_thread_attachment, name="photo"),
+    path("figures/<slug:key>/", figures.show_quoted_figure, name="figure"),
     path("", include("mulin.portal.urls")),
     path("api/", include("mulin.portal.api.urls")),
     path("", include("mulin.core.access.urls")),
@@ -56,7 +56,7 @@ urlpatterns: list[URLPattern | URLResolver] = [
     path("", include("mulin.apps.reporting.urls")),
     path("", include("mulin.project.demo_urls")),
 ]
-handler400 = "mulin.portal.errors.bad_request"
-handler403 = "mulin.portal.errors.forbidden"
-handler404 = "mulin.portal.errors.not_found"
-handler500 = "mulin.portal.errors.server_error"
+handler400 = "mulin.portal.errors.handle_bad_request"
+handler403 = "mulin.portal.errors.handle_forbidden"
+handler404 = "mulin.portal.errors.handle_not_found"
+handler500 = "mulin.portal.errors.handle_server_error"

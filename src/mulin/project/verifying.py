@@ -8,7 +8,7 @@ from django.utils import timezone
 
 from mulin.core import measuring
 from mulin.core.records import checks, days, file_checks
-from mulin.core.records.queries import standing
+from mulin.core.records.queries import compare_day_with_register
 
 WIDTH = 30
 
@@ -25,21 +25,25 @@ def bar(name: str, done: int, size: int) -> None:
 def verify(code: str = "") -> int:
     """Run all register checks, and compare a printed daily code if given; return 0 if clean, else 1."""
     found = 0
-    for finding in checks.findings(bar):
+    for finding in checks.run_integrity_checks(bar):
         found += 1
         print(f"\n✗ {finding.where}:{finding.what}")  # noqa: T201
     if sys.stderr.isatty():
         sys.stderr.write("\n")
-    for check in checks.all_checks():
+    for check in checks.list_integrity_checks():
         print(f"  {check.name}:{check.size()}")  # noqa: T201
-    for change in (*measuring.changes(timezone.now()), *checks.notes(), *file_checks.find_missing()):
+    for change in (
+        *measuring.list_recount_differences(timezone.now()),
+        *checks.list_check_notes(),
+        *file_checks.verify_attachment_files(),
+    ):
         print(f"· {change.where}:{change.what}")  # noqa: T201
     if code:
-        day = days.find_day(code)
+        day = days.find_day_by_checksum(code)
         if day is None:
             found += 1
             print(f"✗ 没有哪一天的校验码是 {code}")  # noqa: T201
-        elif not standing(day).whole:
+        elif not compare_day_with_register(day).whole:
             found += 1
             print(f"✗ {day.date} 的校验码和现在的台账对不上")  # noqa: T201
         else:

@@ -29,7 +29,7 @@ from mulin.apps.care.models import Contact, Emergency, FollowUp, Pair, Run, Visi
 from mulin.apps.care.views import doing
 from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Login
-from mulin.core.jobs.running import run_one
+from mulin.core.jobs.running import run_next_job
 from tests.actions.lines import Open, Step
 from tests.actions.scene import Scene, who_may
 from tests.apps.care.town import YES, helps, needs, paired, person
@@ -144,7 +144,7 @@ def test_the_job_of_pairing_checks_its_asker_again(s: Scene) -> None:
     for place, proposals in ((s.world.yx, 0), (s.world.gh, 1)):  # where she works by the time the job runs
         whole_street.ask(path=s.world.gh.path, by=s.worker, now=s.now)
         grant_role(login, role="worker", place=place, **s.system)
-        while run_one(lambda: s.now):
+        while run_next_job(lambda: s.now):
             pass
         assert Run.objects.count() == proposals
 

@@ -37,8 +37,8 @@ def test_two_who_were_never_proposed_are_kept_apart_from_either_side(world: Worl
     ban = Ban.objects.get()
     assert (ban.helper.person, ban.person) == (world.li, world.wang)
     assert "晒台" not in desk.get(reverse("care:person", args=[world.wang.uuid])).content.decode()
-    assert not gate.visible(Ban.objects.all(), world.worker, "read").exists()
-    assert gate.visible(Ban.objects.all(), world.clerk, "read").get().reason.text == said["reason"]
+    assert not gate.filter_visible(Ban.objects.all(), world.worker, "read").exists()
+    assert gate.filter_visible(Ban.objects.all(), world.clerk, "read").get().reason.text == said["reason"]
     run = pairing.propose(path="BG/GH/", by=world.worker, now=NOON)
     (left,) = pairing.proposal(run).alone
     assert (left.reason, left.counts) == ("no_candidates", {"banned": 1})

@@ -43,7 +43,7 @@ def test_a_helper_changes_households_only_when_the_old_one_is_taken_over(world: 
     assert agree(world, asked["赵阿公"]) == 0
     assert agree(world, asked["王桂芳"]) == 2
     assert pair.helper.pairs.get(state="active") == asked["赵阿公"]
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 @pytest.mark.parametrize("side", ["home", "helper"])
@@ -77,7 +77,7 @@ def test_a_month_away_with_a_stand_in(world: World, pair: Pair) -> None:
     absence.end_due(now=later(days=33))
     assert Pair.objects.values_list("pk", "next_due").get(state="active") == (pair.pk, date(2026, 4, 8))
     assert "照旧" in news(world.wang)
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_impossible_absences_are_refused(world: World, pair: Pair) -> None:
@@ -101,7 +101,7 @@ def test_a_full_helper_takes_one_more_only_while_she_stands_in(world: World, pai
     with pytest.raises(Refusal, match="户数满了"):
         absence.stand_in(pair=pair, helper=full, by=world.worker, now=NOON)
     assert agree(world, absence.stand_in(pair=pair, helper=full, extra=True, by=world.worker, now=NOON)) == 1
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
     absence.come_back(helper=pair.helper, by=world.worker, now=later(days=5))
     full.refresh_from_db()
     assert (full.capacity, full.pairs.filter(state="active").count()) == (1, 1)

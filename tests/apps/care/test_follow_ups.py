@@ -10,7 +10,7 @@ import pytest
 from mulin.apps.care.actions import absence, follow_ups, pairing, visits
 from mulin.apps.care.models import FollowUp, Pair, Visit
 from mulin.core.access import hands
-from mulin.core.people.actions.moving import mark_left, stay
+from mulin.core.people.actions.moving import record_departure, undo_departure
 from mulin.core.records.owed import Task
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import arranged, helps, needs, news, paired, person, seen_by, tasks, visited
@@ -30,7 +30,7 @@ def test_the_neighbour_hears_who_comes_and_when_and_that_it_is_off(world: World,
 
 
 def owner(task: Task, world: World) -> str:
-    (hand,) = hands.of([task], world.worker, task.due).values()
+    (hand,) = hands.find_task_assignees([task], world.worker, task.due).values()
     return hand.name if hand.taken else ""
 
 
@@ -85,12 +85,12 @@ def test_a_helper_who_never_scans_out_is_asked_after(world: World, pair: Pair) -
 def test_undoing_a_death_restores_only_the_visits_it_cancelled(world: World, pair: Pair, *, passed_on: bool) -> None:
     called_off, kept = arranged(pair, world.worker, 2), arranged(pair, world.worker, 3)
     visits.cancel(visit=called_off, by=world.worker, now=NOON)
-    mark_left(person=world.wang, by=world.worker, now=NOON)
+    record_departure(person=world.wang, by=world.worker, now=NOON)
     assert "不用再去" in news(world.li)
     assert [task.due for task in tasks(world.worker, "care.follow_up")] == [NOON.date()]
     if passed_on:
         follow_ups.finish(row=FollowUp.objects.get(), result="spoke", by=world.worker, now=NOON)
-    stay(person=world.wang, by=world.worker, now=later(hours=1))
+    undo_departure(person=world.wang, by=world.worker, now=later(hours=1))
     assert Visit.objects.get(state="planned") == kept
     assert "不用再去" not in news(world.li)
     assert "照旧" in news(world.li)
@@ -115,31 +115,31 @@ def test_a_worker_who_is_also_the_helper_checks_nothing_of_her_own(world: World)
 
 def test_a_death_entered_twice_is_undone_whole(world: World, pair: Pair) -> None:
     for hours in (0, 1):
-        mark_left(person=world.wang, by=world.worker, now=later(hours=hours))
-    stay(person=world.wang, by=world.worker, now=later(hours=2))
+        record_departure(person=world.wang, by=world.worker, now=later(hours=hours))
+    undo_departure(person=world.wang, by=world.worker, now=later(hours=2))
     assert Pair.objects.get(state="active") == pair
 
 
 @pytest.mark.usefixtures("pair")
 def test_a_helper_who_has_another_household_by_then_hears_that_she_is_alive(world: World) -> None:
-    mark_left(person=world.wang, by=world.worker, now=NOON)
+    record_departure(person=world.wang, by=world.worker, now=NOON)
     needs(person(world, "赵阿婆"), world.worker)
     paired(world)
-    stay(person=world.wang, by=world.worker, now=later(hours=1))
+    undo_departure(person=world.wang, by=world.worker, now=later(hours=1))
     assert all("王桂芳一直住在这里" in news(who) for who in (world.li, world.wang))
     assert tasks(world.worker, "care.alone")
 
 
 def test_a_week_to_find_another_helper_counts_from_the_loss_of_the_last(world: World, pair: Pair) -> None:
-    mark_left(person=pair.helper.person, by=world.worker, now=later(days=40))
+    record_departure(person=pair.helper.person, by=world.worker, now=later(days=40))
     assert [task.due for task in tasks(world.worker, "care.alone", later(days=40))] == [later(days=47).date()]
 
 
 def test_after_a_mistaken_death_she_hears_that_her_helper_took_leave_meanwhile(world: World, pair: Pair) -> None:
     arranged(pair, world.worker, 3)
-    mark_left(person=world.wang, by=world.worker, now=NOON)
+    record_departure(person=world.wang, by=world.worker, now=NOON)
     days = {"first_on": later(days=2).date(), "last_on": later(days=30).date()}
     absence.go_away(helper=pair.helper, by=world.worker, now=NOON, **days)
-    stay(person=world.wang, by=world.worker, now=later(hours=1))
+    undo_departure(person=world.wang, by=world.worker, now=later(hours=1))
     assert "请假" in news(world.wang)
     assert not Visit.objects.filter(state="planned").exists()

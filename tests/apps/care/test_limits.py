@@ -179,7 +179,8 @@ def test_visits_are_published_from_ten_households_on_with_both_days_counted(worl
         home = Pair.objects.create(helper=pair.helper, person=person(world, f"邻居{number}"), walk=60, made_at=NOON)
         record(home, "2026-04-15 09:00" if number else "2026-04-30 23:59")
     counts = [
-        figures.named("visits").ask("BG/GH/", day("2026-04-01"), day(last)) for last in ("2026-04-29", "2026-04-30")
+        figures.find_quotable_figure("visits").ask("BG/GH/", day("2026-04-01"), day(last))
+        for last in ("2026-04-29", "2026-04-30")
     ]
     assert counts == [None, 11]
 
@@ -196,5 +197,8 @@ def test_how_long_records_of_care_are_kept(world: World, pair: Pair) -> None:
     assert Run.objects.count() == 1
     last_days = {"emergencies": "2027-03-03", "runs": "2028-03-02", "pairs": "2056-03-02", "assessments": "2056-03-02"}
     for name, last in last_days.items():
-        kept = retention.find(f"care.{name}")
-        assert [len(retention.due(kept, now=moment(f"{last} {at}"))) for at in ("12:00", "12:01")] == [0, 1], name
+        kept = retention.find_retention_category(f"care.{name}")
+        assert [len(retention.list_expired_rows(kept, now=moment(f"{last} {at}"))) for at in ("12:00", "12:01")] == [
+            0,
+            1,
+        ], name

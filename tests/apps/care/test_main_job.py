@@ -19,13 +19,13 @@ from mulin.core.events import HelpConfirmed, HelpGiven
 from mulin.core.people.actions import withdraw_consent
 from mulin.core.people.models import Person
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import helps, needs, paired, person, seen_by
 from tests.world import NOON, World, build, later
 
 pytestmark = pytest.mark.django_db
-TODAY = local_day(NOON)
+TODAY = to_local_date(NOON)
 
 
 @pytest.fixture
@@ -73,7 +73,7 @@ def test_from_the_need_to_confirmed_help_and_the_next_visit(world: World, told: 
     assert (help_.helper, help_.served, help_.recorder) == (str(world.li.uuid), str(world.wang.uuid), li.person)
     assert help_.confirmer not in {help_.helper, help_.recorder, ""}
     assert help_.planned_at < help_.planned_from <= help_.began < help_.ended
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_who_wrote_it_down_does_not_confirm_it(world: World, told: list[HelpGiven]) -> None:
@@ -234,8 +234,8 @@ def test_only_those_who_arrange_help_there_do(world: World) -> None:
     helps(world.li, world.worker)
     (pair,) = paired(world)
     for by in (world.stranger, world.unit, seen_by(person(world, "过路人"))):
-        assert not gate.visible(Pair.objects.all(), by, "read").exists()
-        assert not gate.visible(Run.objects.all(), by, "read").exists()
+        assert not gate.filter_visible(Pair.objects.all(), by, "read").exists()
+        assert not gate.filter_visible(Run.objects.all(), by, "read").exists()
         with pytest.raises(Http404):
             pairing.propose(path="BG/GH/", by=by, now=NOON)
         with pytest.raises(Http404):

@@ -18,16 +18,16 @@ from mulin.apps.care.queries.proposals import told as told_of
 from mulin.apps.timebank.models import Help
 from mulin.core import publishing
 from mulin.core.events import HelpConfirmed, HelpGiven
-from mulin.core.jobs.running import run_one
+from mulin.core.jobs.running import run_next_job
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import helps, needs, paired, person
 from tests.browsers import signed_in
 from tests.world import NOON, World, build, later
 
 pytestmark = pytest.mark.django_db
-TODAY = local_day(NOON)
+TODAY = to_local_date(NOON)
 HOUR = timedelta(hours=1)
 
 
@@ -71,7 +71,7 @@ def test_the_weeks_hours_suit_both_and_nobody_is_at_two_doors(world: World) -> N
     rows = two(world)
     found = week.proposed(rows, TODAY)
     assert len({one.starts_at for one in found}) == 2
-    assert all(local_day(one.starts_at) <= TODAY + timedelta(days=7) for one in found)
+    assert all(to_local_date(one.starts_at) <= TODAY + timedelta(days=7) for one in found)
     assert all(one.starts_at.astimezone(week.ZONE).hour >= 14 for one in found), "she has time in the afternoon"
     agreed = [Agreed(one.pair, one.starts_at, one.service) for one in found]
     with pytest.raises(Refusal, match="不能约两次"):
@@ -108,12 +108,12 @@ def test_a_signed_slip_counts_at_once_and_one_without_is_asked_about(world: Worl
         visits.confirm(visit=other, happened=True, by=world.worker, now=then)
     visits.confirm(visit=other, happened=True, by=world.callback, now=then)
     rows[0].refresh_from_db()
-    assert rows[0].next_due == local_day(start) + timedelta(days=7)
+    assert rows[0].next_due == to_local_date(start) + timedelta(days=7)
     assert not weekly.type_in(slips=[slip(one, 0, 55)], by=world.worker, now=then), "the same slip at another desk"
     assert len(told) == 2
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
     Visit.objects.filter(pk=one.pk).update(ended_at=start + timedelta(minutes=61))  # the other began a minute before
-    assert [found.what for found in checks.findings()] == ["同一个帮扶人同时在两户人家"]
+    assert [found.what for found in checks.run_integrity_checks()] == ["同一个帮扶人同时在两户人家"]
 
 
 def test_a_slip_may_take_a_week_to_the_counter(world: World) -> None:
@@ -230,7 +230,7 @@ def test_who_needs_her_more_has_her_and_the_other_waits_for_somebody(world: Worl
     (after,) = paired(world)
     before.refresh_from_db()
     assert (after.person.name, before.state, before.end) == ("周阿婆", "ended", "urgent")
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_a_whole_street_is_paired_in_the_background(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -241,7 +241,7 @@ def test_a_whole_street_is_paired_in_the_background(world: World, monkeypatch: p
     waits = client.post(reverse("care:runs"), {"place": "GH"})
     assert not Run.objects.exists()
     assert client.get(waits.url).status_code == 200
-    assert run_one(lambda: timezone.now() + timedelta(days=400)) is not None
+    assert run_next_job(lambda: timezone.now() + timedelta(days=400)) is not None
     run = Run.objects.get()
     assert reverse("care:run", args=[run.uuid]) in client.get(waits.url).content.decode()
     assert pairing.proposal(run).cover == ((2, 1, 0, 0, 0),), "her assessment has lapsed by then"

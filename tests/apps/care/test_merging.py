@@ -6,7 +6,7 @@ import pytest
 
 from mulin.apps.care.actions import pairing, visits
 from mulin.apps.care.models import Assessment, Helper, Pair
-from mulin.core.people.actions import merge_people, take_apart
+from mulin.core.people.actions import merge_people, unmerge_people
 from mulin.core.people.models import Merge, Person
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
@@ -42,8 +42,8 @@ def test_two_records_of_somebody_who_is_helped(world: World) -> None:
     pair = Pair.objects.get(state=ACTIVE)
     assert [pair.person, pair.helper, pair.visits.get()] == [one, helper, visit]
     assert Assessment.objects.get(ended_at=None).person == one
-    assert not list(checks.findings())
-    take_apart(merge=Merge.objects.get(), by=world.worker, now=later(hours=2))
+    assert not list(checks.run_integrity_checks())
+    unmerge_people(merge=Merge.objects.get(), by=world.worker, now=later(hours=2))
     assert everything() == before
 
 
@@ -57,8 +57,8 @@ def test_two_records_of_a_helper(world: World) -> None:
     merge(world, one, two)
     helper = Helper.objects.get(left_at=None)
     assert [helper.person, helper.capacity, helper.pairs.filter(state=ACTIVE).count()] == [one, 2, 2]
-    assert not list(checks.findings())
-    take_apart(merge=Merge.objects.get(), by=world.worker, now=later(hours=2))
+    assert not list(checks.run_integrity_checks())
+    unmerge_people(merge=Merge.objects.get(), by=world.worker, now=later(hours=2))
     assert everything() == before
 
 

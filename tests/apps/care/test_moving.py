@@ -10,7 +10,7 @@ from mulin.apps.care.queries import pairs
 from mulin.apps.timebank.actions import helping
 from mulin.apps.timebank.actions.accounts import holder_for
 from mulin.apps.timebank.models import Help
-from mulin.core.people.actions import mark_left, move, stay
+from mulin.core.people.actions import move_person, record_departure, undo_departure
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records import checks
@@ -49,37 +49,37 @@ def test_a_mistake_is_taken_back_at_once(world: World, pair: Pair, side: str) ->
     help_, asked = planned(world), helping.ask(
         person=who, service="visit", words="", offers=False, by=world.worker, now=NOON
     )  # fmt: skip
-    mark_left(person=who, by=world.worker, now=later(hours=1))
-    mark_left(person=world.wang, by=world.worker, now=later(hours=1))
+    record_departure(person=who, by=world.worker, now=later(hours=1))
+    record_departure(person=world.wang, by=world.worker, now=later(hours=1))
     reload(pair, help_, asked)
     assert [pair.state, help_.state, asked.state] == ["ended", "dropped", "dropped"]
     assert pair.visits.get(pk=visit.pk).state == "cancelled"
     for one in (who, world.wang):
         one.refresh_from_db()
-        stay(person=one, by=world.worker, now=later(hours=2))
+        undo_departure(person=one, by=world.worker, now=later(hours=2))
     reload(pair, help_, asked, who)
     assert [pair.state, help_.state, asked.state, who.left_on] == ["active", "planned", "asked", None]
     assert pair.visits.get(pk=visit.pk).state == "planned"
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
     with pytest.raises(Refusal, match="就住在这里"):
-        stay(person=who, by=world.worker, now=later(hours=3))
+        undo_departure(person=who, by=world.worker, now=later(hours=3))
 
 
 def test_a_pair_that_somebody_else_took_over_stays_ended(world: World, pair: Pair) -> None:
-    mark_left(person=pair.person, by=world.worker, now=later(hours=1))
+    record_departure(person=pair.person, by=world.worker, now=later(hours=1))
     needs(person(world, "吴大爷"), world.worker)
     assert [one.person.name for one in paired(world)] == ["吴大爷"]
-    stay(person=Person.objects.get(pk=pair.person_id), by=world.worker, now=later(hours=2))
+    undo_departure(person=Person.objects.get(pk=pair.person_id), by=world.worker, now=later(hours=2))
     reload(pair)
     assert pair.state == "ended"
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_who_moves_takes_her_card_along_and_the_desk_sees_that_it_is_far(world: World, pair: Pair) -> None:
     zhou, today = pair.person, NOON.date()
     card = holder_for(zhou, by=world.worker, now=NOON)
     assert pairs.counts(world.worker, today).far == 0
-    move(person=zhou, to=world.yx, by=world.worker, now=later(hours=1))
+    move_person(person=zhou, to=world.yx, by=world.worker, now=later(hours=1))
     reload(pair, zhou)
     card.refresh_from_db()
     assert card.place_path == zhou.place_path == world.yx.path
@@ -89,7 +89,7 @@ def test_who_moves_takes_her_card_along_and_the_desk_sees_that_it_is_far(world: 
 
 def test_back_by_the_page(world: World) -> None:
     desk, page = signed_in("gh-worker", "worker", world.gh), f"/desk/people/{world.wang.uuid}/"
-    mark_left(person=world.wang, by=world.worker, now=NOON)
+    record_departure(person=world.wang, by=world.worker, now=NOON)
     assert "撤销迁出或去世登记" in desk.get(page).content.decode()
     Place.objects.filter(pk=world.wang.place_id).update(name="3幢201")
     desk.cookies["language"] = "en"
@@ -98,7 +98,7 @@ def test_back_by_the_page(world: World) -> None:
     assert "Moved back" in english
     assert 'name="door" value="3幢201"' in english
     assert desk.post(f"{page}back/", {"do": "mistake"}).status_code == 302
-    mark_left(person=world.wang, by=world.worker, now=NOON)
+    record_departure(person=world.wang, by=world.worker, now=NOON)
     wrong = desk.post(f"{page}back/", {"community": world.gh.pk, "door": "99-1"})
     assert wrong.status_code == 422
     assert 'value="99-1"' in wrong.content.decode()
@@ -124,8 +124,8 @@ def test_to_the_next_community_by_the_page(world: World, pair: Pair) -> None:
     card.refresh_from_db()
     assert [pair.state, zhou.left_on, card.place_path] == ["active", None, world.yx.path]
     # she had left, and only later somebody heard where to
-    mark_left(person=chen, by=world.worker, now=later(hours=1))
+    record_departure(person=chen, by=world.worker, now=later(hours=1))
     here.post(f"/desk/people/{chen.uuid}/back/", {"community": world.yx.pk, "door": "3-202"})
     assert there.get(f"/desk/people/{chen.uuid}/").status_code == 200
     assert here.get(f"/desk/people/{chen.uuid}/").status_code == 404
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())

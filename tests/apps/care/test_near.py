@@ -27,7 +27,7 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records import attachments, checks
 from mulin.core.records.models import Thread
-from mulin.core.records.writing import lines_of
+from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import by_card, helps, needs, paired, person, seen_by
 from tests.browsers import signed_in
@@ -130,21 +130,21 @@ def test_the_glass_opens_one_door_for_a_day_and_a_second_person_looks(world: Wor
     assert set(seen) == {(world.wang.uuid, "care"), (world.li.uuid, "phone")}
     row = Emergency.objects.get()
     assert (
-        entry_text.tell(lines_of(Thread.objects.get(kind="care"))[-1])[0]
+        entry_text.tell(load_thread_entries(Thread.objects.get(kind="care"))[-1])[0]
         == "紧急查看了一户的资料：敲门、打电话都没有人应"
     )
     with pytest.raises(Http404):
         emergency.look_at(emergency=row, by=world.worker, now=timezone.now())
     assert near.to_look_at(world.clerk).get() == row
-    (line,) = notifications.lines(list(notifications.waiting(world.clerk)))
+    (line,) = notifications.build_recipient_rows(list(notifications.list_waiting_recipients(world.clerk)))
     assert "紧急查看了一户" in line.texts[0].text
     assert (line.contact.name, line.contact.page) == (world.clerk.name, reverse("care:glass"))
     emergency.look_at(emergency=row, by=world.clerk, now=timezone.now())
     assert not near.to_look_at(world.clerk).exists()
-    assert not notifications.waiting(world.clerk).exists(), "nobody has to ring her any more"
+    assert not notifications.list_waiting_recipients(world.clerk).exists(), "nobody has to ring her any more"
     Emergency.objects.update(until=timezone.now() - timedelta(seconds=1))
     assert elsewhere.get(opened.url).status_code == 404
-    assert gate.visible(Emergency.objects.all(), world.clerk, "read").exists()
+    assert gate.filter_visible(Emergency.objects.all(), world.clerk, "read").exists()
 
 
 def test_who_opened_a_door_does_not_look_at_it_herself(world: World) -> None:
@@ -179,12 +179,12 @@ def test_a_helpers_face_is_for_those_she_comes_to(
     assert "双休日" in page
     assert [client.get(face).status_code for client in (home, other, Client())] == [200, 404, 302]
     assert desk.get(reverse("care:door", args=[world.wang.uuid])).content.startswith(b"%PDF-")
-    file = attachments.folder() / pair.helper.photo.path
+    file = attachments.get_media_folder() / pair.helper.photo.path
     with django_capture_on_commit_callbacks(execute=True):
         desk.post(reverse("care:leave", args=[world.li.uuid]))
     assert [client.get(face).status_code for client in (home, desk)] == [404, 404]
     assert not file.exists()
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_a_face_is_shown_only_with_her_yes_and_goes_with_her(
@@ -198,7 +198,7 @@ def test_a_face_is_shown_only_with_her_yes_and_goes_with_her(
     assert not Contact.objects.exists()
     row = actions.name_contact(**facts, photo=photo(), agreed=True)
     assert row.photo
-    file = attachments.folder() / row.photo.path
+    file = attachments.get_media_folder() / row.photo.path
     client = Client()
     address = reverse("photo", args=[row.photo.uuid])
     assert address in client.get(reverse("care:near"), {"community": "GH"}).content.decode()
@@ -211,7 +211,7 @@ def test_a_face_is_shown_only_with_her_yes_and_goes_with_her(
     row.refresh_from_db()
     assert (row.photo, row.ends_on) == (None, None)
     assert file.exists() is False
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_two_of_one_name_behind_one_door_are_asked_about(world: World) -> None:

@@ -14,7 +14,7 @@ from mulin.apps.care.queries.due import overdue
 from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Login, Look
 from mulin.core.gate import SYSTEM
-from mulin.core.people.actions.moving import mark_left, stay
+from mulin.core.people.actions.moving import record_departure, undo_departure
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import arranged, by_card, needs, news, tasks, visited
 from tests.browsers import signed_in
@@ -83,12 +83,12 @@ def test_a_death_ends_the_pair_and_taking_it_back_reopens_the_search(world: Worl
     world.wang.refresh_from_db()
     assert (world.wang.left_on, Pair.objects.get().state) == (date(2026, 3, 2), "ended")
     assert [row.kind for row in FollowUp.objects.filter(done_at=None)] == ["ended"]
-    stay(person=world.wang, by=world.worker, now=later(days=1, hours=3))
+    undo_departure(person=world.wang, by=world.worker, now=later(days=1, hours=3))
     assert urgent(world) == url
 
 
 def test_a_death_that_a_colleague_registered_keeps_its_day(world: World, desk: Client) -> None:
-    mark_left(person=world.wang, on=date(2026, 3, 1), by=world.colleague, now=later(days=1))
+    record_departure(person=world.wang, on=date(2026, 3, 1), by=world.colleague, now=later(days=1))
     desk.post(urgent(world), {"do": "died", "on": "2026-03-03"})
     world.wang.refresh_from_db()
     assert (world.wang.left_on, tasks(world.worker, "care.danger")) == (date(2026, 3, 1), [])

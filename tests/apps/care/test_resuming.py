@@ -24,7 +24,7 @@ def ended(world: World, pair: Pair) -> Pair:
 
 def test_all_is_as_before_and_only_who_heard_is_told(world: World, ended: Pair) -> None:
     his = Notification.objects.filter(person=world.li, done_at=None).values_list("number", flat=True)
-    notifications.told(numbers=list(his), reached=True, by=world.worker, now=later(minutes=2))
+    notifications.record_contact_attempt(numbers=list(his), reached=True, by=world.worker, now=later(minutes=2))
     assert resuming.resume(pair=ended, by=world.colleague, now=later(minutes=10)) == 1
     ended.refresh_from_db()
     assert (ended.state, ended.parted, ended.visits.get().state) == ("active", False, "planned")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from mulin.apps.care.models import Assessment
-from mulin.core.people.actions.moving import mark_left
+from mulin.core.people.actions.moving import record_departure
 from mulin.core.records import retention
 from tests.apps.care.town import needs
 from tests.world import NOON, World, later
@@ -16,8 +16,8 @@ pytestmark = pytest.mark.django_db
 def test_assessments_wait_thirty_years_and_then_for_appraisal(world: World) -> None:
     for risk in (1, 2):
         needs(world.wang, world.worker, risk=risk)
-    mark_left(person=world.wang, by=world.worker, now=NOON)
-    list(retention.run(now=later(days=11_000)))
+    record_departure(person=world.wang, by=world.worker, now=NOON)
+    list(retention.delete_all_expired(now=later(days=11_000)))
     assert Assessment.objects.count() == 2
-    kept = retention.find("care.assessments")
-    assert [len(retention.due(kept, now=later(days=days))) for days in (10_958, 10_959)] == [0, 2]
+    kept = retention.find_retention_category("care.assessments")
+    assert [len(retention.list_expired_rows(kept, now=later(days=days))) for days in (10_958, 10_959)] == [0, 2]

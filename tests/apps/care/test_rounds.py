@@ -11,14 +11,14 @@ from django.utils import timezone
 from mulin.apps.care.actions import rounds
 from mulin.apps.care.models import Helper, Pair, Round, Stop
 from mulin.core.access.models import Login
-from mulin.core.access.viewers import viewer_of
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions as people
-from mulin.core.people.erasing import forget
+from mulin.core.people.erasing import erase_person
 from mulin.core.people.models import Person
 from mulin.core.places.models import Grid
-from mulin.core.records.days import local_day
-from mulin.portal.todo.rows import list_items
+from mulin.core.records.days import to_local_date
+from mulin.portal.todo.rows import list_task_items
 from tests.core.nouns import client
 from tests.grids import build_grids
 from tests.queries import no_query_per_row
@@ -59,8 +59,8 @@ def note(browser: Client, url: str, person: Person, outcome: str) -> None:
 
 
 def list_tasks() -> list[tuple[str, bool]]:
-    viewer = viewer_of(Login.objects.get(username="worker-gh"), today=local_day(timezone.now()))
-    items = [item for item in list_items(viewer, timezone.now()) if item.task.kind.name.startswith("rounds.")]
+    viewer = build_login_viewer(Login.objects.get(username="worker-gh"), today=to_local_date(timezone.now()))
+    items = [item for item in list_task_items(viewer, timezone.now()) if item.task.kind.name.startswith("rounds.")]
     return sorted((Person.objects.get(uuid=item.task.person).name, item.is_mine) for item in items)
 
 
@@ -104,7 +104,7 @@ def test_those_not_reached_by_telephone_are_visited(roll: Roll, worker: Client) 
 
 
 def test_results_are_typed_from_paper_with_their_day(roll: Roll, worker: Client) -> None:
-    url, today = start(worker, "visit", "mark=dibao"), local_day(timezone.now())
+    url, today = start(worker, "visit", "mark=dibao"), to_local_date(timezone.now())
     Round.objects.update(made_at=timezone.now() - timedelta(days=5))
     ticked = "&".join(f"id={stop.uuid}" for stop in Stop.objects.all())
     for days, status in ((-1, 422), (6, 422), (3, 302)):
@@ -116,12 +116,12 @@ def test_results_are_typed_from_paper_with_their_day(roll: Roll, worker: Client)
 def test_a_candidate_is_assessed_from_the_list_and_done_when_paired(roll: Roll, worker: Client) -> None:
     url, now = start(worker, "pairing", "mark=alone&on=2026-06-30"), timezone.now()
     stop = Stop.objects.get(person=roll["shen91"])
-    need = {"needs": "company", "risk": 3, "every": 7, "expires_on": local_day(now) + timedelta(days=90)}
+    need = {"needs": "company", "risk": 3, "every": 7, "expires_on": to_local_date(now) + timedelta(days=90)}
     assert worker.post(f"{url}?assess={stop.uuid}", need).status_code == 422  # not without her consent
     assert worker.post(f"{url}?assess={stop.uuid}", need | {"agreed": "on"})["Location"] == url
     assert [row[2] for row in read_rows(worker.get(url).text)] == ["已评估，待结对", "待评估"]
     helper = Helper.objects.create(person=roll["yang"], kind="party", added_at=now, trained_until=need["expires_on"])
-    yes = {"helper_yes_at": now, "home_yes_at": now, "began_at": now, "next_due": local_day(now)}
+    yes = {"helper_yes_at": now, "home_yes_at": now, "began_at": now, "next_due": to_local_date(now)}
     Pair.objects.create(person=roll["shen91"], helper=helper, state="active", made_at=now, **yes)
     note(worker, url, roll["shen68"], "reached")
     assert list_tasks() == [("沈桂英", True)]
@@ -136,9 +136,9 @@ def test_who_leaves_moves_is_merged_or_erased_no_longer_waits(world: World, roll
     url = start(worker, "visit", "building=BG/GH/BY/2/&building=BG/GH/XC/1/")
     note(worker, url, double, "reached")
     people.merge_people(keep=roll["zhou"], other=double, by=SYSTEM, now=now)
-    people.mark_left(person=roll["wu"], by=SYSTEM, now=now)
+    people.record_departure(person=roll["wu"], by=SYSTEM, now=now)
     Person.objects.filter(pk=roll["son"].pk).update(place=roll.hb, place_path=roll.hb.path, household=None)
-    forget(person=roll["gu"], by=SYSTEM, now=now)
+    erase_person(person=roll["gu"], by=SYSTEM, now=now)
     assert [name for name, _mine in list_tasks()] == ["沈桂英", "陆阿根"]
     assert list_names(worker, url) == ["沈桂英", "陆阿根", "周德明"]
     worker.post(url, {"do": "close"})

@@ -9,7 +9,7 @@ from mulin.apps.care.actions.needing import Needed, Offer, check_needed, check_o
 from mulin.apps.care.rules.due import first_due, next_due
 from mulin.apps.care.rules.room import Start, can_begin
 from mulin.core.people.models import Person
-from mulin.core.records.definitions import Span
+from mulin.core.records.definitions import MonthRange
 from tests.figures import day, refusal_of
 
 TODAY = day("2026-03-02")
@@ -61,5 +61,5 @@ def test_a_helper_takes_one_to_three_households_while_her_training_holds() -> No
     ],
 )
 def test_a_month_is_visited_in_time_if_no_due_day_passes_in_it(visited: list[str], *, in_time: bool) -> None:
-    march = Span(day("2026-03-01"), day("2026-03-31"))
+    march = MonthRange(day("2026-03-01"), day("2026-03-31"))
     assert distances._in_time(TODAY, 14, map(day, visited), march) is in_time

@@ -62,7 +62,7 @@ def test_a_visit_moves_with_its_hours_and_both_references_are_kept(world: World,
     visits.confirm(visit=visit, happened=True, by=seen_by(right), now=NOW)
     assert claims.approve(row=hours, by=world.colleague, now=later(days=60)).served == right
     assert saved(world.li) == 60
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 @pytest.mark.parametrize(("counts", "state", "minutes"), [(False, "denied", 0), (True, "confirmed", 60)])
@@ -72,4 +72,4 @@ def test_a_credited_visit_can_be_denied(world: World, visit: Visit, *, counts: b
     assert tasks(world.clerk, "hours.objection")
     objecting.answer(row=hours, counts=counts, why="两边都问过了", by=world.clerk, now=NOW)
     assert (Visit.objects.get().state, saved(world.li)) == (state, minutes)
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())

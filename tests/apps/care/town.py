@@ -15,7 +15,7 @@ from mulin.core.notifications.models import Notification
 from mulin.core.people import search
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 from mulin.core.records import owed
 from tests.world import NOON, World, later
 
@@ -35,7 +35,7 @@ def person(world: World, name: str, building: str = "3", community: str = "GH") 
     )
     row = Person.objects.create(
         name=name,
-        name_key=name_key(name),
+        name_key=build_name_key(name),
         household=Household.objects.create(door=door),
         place=door,
         place_path=door.path,
@@ -43,7 +43,7 @@ def person(world: World, name: str, building: str = "3", community: str = "GH") 
         birth_year=1945,
         added_at=NOON,
     )
-    search.name_all([row])
+    search.index_people([row])
     return row
 
 
@@ -69,7 +69,7 @@ def paired(world: World, *, path: str = "BG/GH/") -> list[Pair]:
 
 
 def by_card(person: Person) -> Client:
-    issued = access.issue_card(person, by=SYSTEM, now=NOON)
+    issued = access.issue_neighbour_card(person, by=SYSTEM, now=NOON)
     client = Client()
     assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
     return client
@@ -99,4 +99,4 @@ def news(who: Person) -> str:
 
 def tasks(viewer: Viewer, kind: str, now: datetime = NOON) -> list[owed.Task]:
     """The lines of one kind on Today."""
-    return [task for task in owed.waiting(viewer, now=now) if task.kind.name == kind]
+    return [task for task in owed.list_open_tasks(viewer, now=now) if task.kind.name == kind]

@@ -56,7 +56,9 @@ class Cooperative:
 
     def record(self, kind: str, fen: int, day: str) -> str:
         """Write a line of money; gives its uuid."""
-        books.record(books=self.books, sums=[money.Sum(kind, fen, iso(day), KINDS[kind].incoming)], **at(day))
+        books.record(
+            books=self.books, sums=[money.MoneyLineInput(kind, fen, iso(day), KINDS[kind].incoming)], **at(day)
+        )
         return str(self.books.thread.money.latest("pk").uuid)
 
     def member(self, name: str, shares: int = 100, since: str = OPENED, born: int | None = 1960) -> Stake:

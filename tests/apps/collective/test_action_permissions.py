@@ -55,8 +55,8 @@ def test_books_and_assets(s: Scene) -> None:
     s.do(books.set_rule, starts_on=s.today, source="区里的办法", small_fen=100000, by=s.clerk)
     do = partial(s.do, books=row, by=s.secretary)
     do(books.set_months, months=1)
-    do(books.record, sums=[money.Sum("opening", 100000, s.today, incoming=True)])
-    do(books.counter, line=str(money.lines(row.thread).get().uuid), why="记错了")
+    do(books.record, sums=[money.MoneyLineInput("opening", 100000, s.today, incoming=True)])
+    do(books.counter, line=str(money.list_money_lines(row.thread).get().uuid), why="记错了")
     shop = Asset(name="店面", kind=Asset.Kind.POND)
     do(assets.list_assets, rows=[shop])
     do(assets.note, said={"code": "Z2", "name": "东鱼塘", "where": "村东", "kind": Asset.Kind.POND})
@@ -110,7 +110,7 @@ def test_contracts(s: Scene) -> None:
     )
     do(contracts.pay, contract=small, due=today, fen=100, on=today)
     do(contracts.pay_all, books=row, payments=[(small, today, 100, today, "", None)])
-    do(contracts.counter, contract=small, line=str(money.lines(small.thread).first().uuid), why="记错了")
+    do(contracts.counter, contract=small, line=str(money.list_money_lines(small.thread).first().uuid), why="记错了")
     do(contracts.end, contract=small, on=today + timedelta(days=30), why="提前解除")
     do(amendments.draft, contract=small, kind="remission", first=today, fen=100, why="受灾")
     do(amendments.withdraw, contract=small, why="不减了")
@@ -160,7 +160,7 @@ def test_members_and_payouts(s: Scene) -> None:
     do(members.strike, stake=wrong)
     do(statements.of_members, books=row)
 
-    books.record(books=row, sums=[money.Sum("opening", 100000, s.today, incoming=True)], **s.system)
+    books.record(books=row, sums=[money.MoneyLineInput("opening", 100000, s.today, incoming=True)], **s.system)
     payout = do(payouts.plan, books=row, title="分红", fen=50000, pay_on=s.today)
     with books_transaction(row, payout, **s.system) as held:  # spares the assembly, whose actions have their own tables
         payouts.share(held, payout)

@@ -32,7 +32,7 @@ def test_the_account_of_a_period_holds_its_first_and_last_day(coop, world):
         "went": [["repairs", 8_50]],
         "closing": 1811_50,
     }
-    income = figures.named("collective.income").ask
+    income = figures.find_quotable_figure("collective.income").ask
     assert income(world.gh.path, iso("2026-04-01"), iso("2026-06-30")) == 340
     assert income(world.street.path, iso("2026-03-31"), iso("2026-07-01")) == 9917
 

@@ -39,7 +39,7 @@ def test_another_motion_leaves_a_plan_undecided_and_says_so(village, keeper):
     for client in (Client(), keeper):
         assert f"决议 {against} 通过的不是这份草案的表决案" in client.get(f"/payouts/{row.thread.number}/").text
     village.decide(row)
-    assert (Payout.objects.get().state, Portion.objects.count(), checks.notes()) == ("decided", 4, [])
+    assert (Payout.objects.get().state, Portion.objects.count(), checks.list_check_notes()) == ("decided", 4, [])
 
 
 def test_a_motion_with_another_rent_allows_no_lease(village):
@@ -55,8 +55,8 @@ def test_the_room_offers_the_drafts_motion(village, keeper):
     row = plan(village)
     how = village.sit(row, ago=0)
     for line in village.books.group.meetings.get().roll.all():
-        meetings.sign_in(listed=line.uuid, **how)
-    meetings.open_session(**how)
+        meetings.sign_in_attendee(listed=line.uuid, **how)
+    meetings.open_meeting_sitting(**how)
     room = keeper.get(f"/desk/meetings/{how['number']}/room/").text
     assert html.unescape(re.search(r'id="moves"[^>]*>(.*?)<', room)[1]) == motions.word_motion(row)
 
@@ -67,7 +67,10 @@ def test_the_body_follows_from_the_kind_of_draft_and_not_from_its_title(village)
         deciding.propose(row=land, procedure="member_delegates", **acting())
     for row in (gain, land):
         meeting = deciding.propose(row=row, procedure="member_assembly", **acting())
-    assert [one.subject for one in sittings.state(meeting).items.values()] == ["collective", "members_only"]
+    assert [one.subject for one in sittings.load_meeting_state(meeting).items.values()] == [
+        "collective",
+        "members_only",
+    ]
 
 
 def test_verify_notes_what_an_earlier_release_took_for_consent(village, capsys):
@@ -132,7 +135,7 @@ def test_a_dividend_takes_ten_forms_with_its_minutes_and_each_step_is_named(vill
     she.send(she.follow(here))
     assert (Payout.objects.get().state, Payout.objects.get().decided_on, she.forms) == ("paid", day(21), 9)
     she.send(she.follow(resolution), text="发完了", duty=Resolution.objects.get().duties.get().uuid)
-    assert (she.forms, Resolution.objects.get().state, list(checks.findings())) == (10, "delivered", [])
+    assert (she.forms, Resolution.objects.get().state, list(checks.run_integrity_checks())) == (10, "delivered", [])
 
 
 def test_a_vote_from_paper_must_add_up_and_a_lost_one_decides_nothing(village, time_machine):

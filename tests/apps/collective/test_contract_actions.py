@@ -9,7 +9,7 @@ import pytest
 from mulin.apps.collective import board, queries
 from mulin.apps.collective.actions import assets, books, contracts
 from mulin.apps.collective.models import Contract, LocalRule
-from mulin.core.records.money import Sum
+from mulin.core.records.money import MoneyLineInput
 from mulin.core.refusals import Refusal
 from tests.apps.collective.cooperative import OPENED, PAPER, at, iso
 
@@ -271,5 +271,5 @@ def test_a_form_sent_twice_writes_its_money_once(coop):
     row, day = coop.lease(), iso(OPENED)
     for _press in range(2):
         contracts.pay(contract=row, due=iso("2026-01-01"), fen=1000_00, on=day, key="a", **at(OPENED))
-        books.record(books=coop.books, sums=[Sum("tax", 30_00, day, incoming=False)], key="b", **at(OPENED))
+        books.record(books=coop.books, sums=[MoneyLineInput("tax", 30_00, day, incoming=False)], key="b", **at(OPENED))
     assert board.account(coop.books, day, day)["closing"] == 970_00

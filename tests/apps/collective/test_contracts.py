@@ -14,10 +14,10 @@ from mulin.apps.collective.actions import books, contracts, deciding, statements
 from mulin.apps.collective.models import Asset, Contract, Statement
 from mulin.apps.collective.rules import rent
 from mulin.apps.deliberation import actions as floor
-from mulin.core.groups.actions import end_group
+from mulin.core.groups.actions import dissolve_group
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.models import AgendaItem
-from mulin.core.meetings.rules import Count
+from mulin.core.meetings.rules import ChannelCount
 from mulin.core.places.actions import add_place
 from mulin.core.records import checks, money, owed
 from mulin.core.refusals import Refusal
@@ -34,7 +34,7 @@ def page(row, client=None, at="contracts"):
 
 
 def tasks(village):
-    found = owed.waiting(viewer("secretary", village.place), now=timezone.now())
+    found = owed.list_open_tasks(viewer("secretary", village.place), now=timezone.now())
     return {task.kind.name.removeprefix("collective."): task for task in found if "collective" in task.kind.name}
 
 
@@ -146,7 +146,7 @@ def test_a_board_member_rents_only_after_standing_aside(village):
 def test_another_bodys_resolution_allows_nothing(village):
     row = village.write("Z02", ago=160)
     sitting = Sitting(village.place, "village_assembly", "resident", 3, acting(140)["now"], about=row.thread.number)
-    meetings.classify(order=1, subject="everyday", **sitting.how)
+    meetings.classify_agenda_item(order=1, subject="everyday", **sitting.how)
     village.resolve(sitting.how, sitting.open().seats, motions.word_motion(row))
     with pytest.raises(Refusal, match="生效决议"):
         sign(row)
@@ -184,15 +184,15 @@ def test_the_assembly_lists_adult_members_and_takes_proxies_of_one_household(vil
     how = village.sit(village.write("Z02", ago=160))
     roll = {line.name: line.uuid for line in village.books.group.meetings.get().roll.all()}
     assert set(roll) == {"荷大", "荷二", "塘三"}
-    seat = meetings.sign_in(listed=roll["荷大"], **how).uuid
+    seat = meetings.sign_in_attendee(listed=roll["荷大"], **how).uuid
     with pytest.raises(Refusal, match="同一户"):
-        meetings.sign_in(listed=roll["塘三"], proxy=seat, **how)
-    other = meetings.sign_in(listed=roll["荷二"], proxy=seat, **how).uuid
-    meetings.open_session(**how)
+        meetings.sign_in_attendee(listed=roll["塘三"], proxy=seat, **how)
+    other = meetings.sign_in_attendee(listed=roll["荷二"], proxy=seat, **how).uuid
+    meetings.open_meeting_sitting(**how)
     motion = floor.move(item=1, text="租", mover=seat, **how).uuid
     floor.second(motion=motion, seat=other, **how)
     floor.close_debate(motion=motion, **how)
-    assert floor.count(motion=motion, counts=[Count("hand", 2, 0, 0)], **how).state == "passed"
+    assert floor.count(motion=motion, counts=[ChannelCount("hand", 2, 0, 0)], **how).state == "passed"
 
 
 @verified
@@ -209,7 +209,7 @@ def test_an_estate_lets_its_parking_by_the_owners_meeting_and_has_no_stakes(vill
 
 @verified
 def test_a_posted_account_stays_and_its_correction_stands_beside_it(village):
-    large = money.Sum("repairs", 60_000_00, day(2), incoming=False, what="修路")
+    large = money.MoneyLineInput("repairs", 60_000_00, day(2), incoming=False, what="修路")
     books.record(books=village.books, sums=[large], **acting())
     assert tasks(village)["large"].due == day(-3)
     assert "account" in tasks(village)
@@ -228,7 +228,7 @@ def test_verify_finds_what_was_changed_behind_the_register(village):
     row = village.earlier("Z02")
     Contract.objects.update(yearly=1)
     Asset.objects.filter(code="Z10").delete()
-    assert {one.where for one in checks.findings()} == {row.thread.number, village.books.thread.number}
+    assert {one.where for one in checks.run_integrity_checks()} == {row.thread.number, village.books.thread.number}
 
 
 def test_a_keeper_does_not_sign_end_or_drop_her_own_lease(village):
@@ -251,6 +251,6 @@ def test_a_lease_dropped_long_after_it_was_listed_stays_on_the_board_for_a_quart
 
 def test_no_meeting_is_called_for_a_dissolved_collective(village):
     village.earlier("Z02", ends_on=day(-30))
-    end_group(group=village.books.group, **acting())
+    dissolve_group(group=village.books.group, **acting())
     deciding.propose_ending(now=timezone.now())
     assert not AgendaItem.objects.exists()

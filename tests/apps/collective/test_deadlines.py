@@ -17,7 +17,7 @@ def due(world):
     """The due days of the tasks of one kind, as they stand on a day."""
 
     def days(kind, day):
-        tasks = owed.waiting(world.clerk, now=moment(day))
+        tasks = owed.list_open_tasks(world.clerk, now=moment(day))
         return sorted(str(task.due) for task in tasks if task.kind.name == f"collective.{kind}")
 
     return days
@@ -96,7 +96,7 @@ def test_a_draft_joins_a_meeting_only_if_its_material_lies_open_for_ten_days(coo
         return deciding.propose(row=row, procedure="member_delegates", **at(day))
 
     meeting = propose("2026-03-01")
-    meetings.call(number=meeting.thread.number, starts_at=moment("2026-03-21"), room="礼堂", **at("2026-03-01"))
+    meetings.call_meeting(number=meeting.thread.number, starts_at=moment("2026-03-21"), room="礼堂", **at("2026-03-01"))
     assert propose("2026-03-11") == meeting
     assert propose("2026-03-12") != meeting
 
@@ -107,7 +107,7 @@ def test_the_material_of_a_plan_holds_last_years_account_and_this_years(coop):
         coop.record("subsidy", fen, day)
     row = payouts.plan(books=coop.books, title="分配", fen=100_00, pay_on=iso("2027-03-01"), **at("2027-02-01"))
     meeting = deciding.propose(row=row, procedure="member_delegates", **at("2027-02-01"))
-    _plan, last_year, this_year = sittings.state(meeting).items[1].material.split("\n\n")
+    _plan, last_year, this_year = sittings.load_meeting_state(meeting).items[1].material.split("\n\n")
     assert last_year.split("\n") == [
         "2026年1月1日至2026年12月31日",
         "原有：1.00 元",

@@ -10,7 +10,7 @@ from django.test import Client
 from mulin.apps.collective.actions import statements
 from mulin.apps.collective.models import Asset, Books, Contract, Stake
 from mulin.core import news
-from mulin.core.access.actions import issue_card
+from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.meetings.models import Attendance
 from mulin.core.people.actions import add_person
 from mulin.core.records import figures, fragment_cache
@@ -57,10 +57,14 @@ def test_the_keeper_gets_through_every_form(village, keeper):
     send(keeper, hers, "account", account="6200 0000 0000 1234")
     send(keeper, hers, "change", shares="6", why="继承")
     assert list(Stake.objects.filter(name="荷新").values_list("account", flat=True)) == ["6200000000001234"] * 2
-    assert figures.named("collective.income").ask(village.place.path, day(300), day()) == 12_000
+    assert figures.find_quotable_figure("collective.income").ask(village.place.path, day(300), day()) == 12_000
     row = statements.of_account(books=village.books, first=day(), last=day(), **acting())
     statements.post(statement=row, on=day(), where="公开栏", photo=PAPER, **acting())
-    (piece,) = (one for one in news.gather(news.Span("BG/", acting(1)["now"], acting()["now"])) if "account" in one.key)
+    (piece,) = (
+        one
+        for one in news.collect_stories(news.NewsPeriod("BG/", acting(1)["now"], acting()["now"]))
+        if "account" in one.key
+    )
     assert "收入 12,000.00 元" in piece.text[0]
 
 
@@ -83,7 +87,7 @@ def test_the_board_asks_no_more_for_more_contracts(village):
 def test_the_cached_board_follows_the_register_and_holds_no_stake(village, monkeypatch):
     monkeypatch.setattr(fragment_cache, "SECONDS", 60)
     url, member = f"/collective/{village.books.thread.number}/", Client()
-    issued = issue_card(village.people["塘三"], **acting())
+    issued = issue_neighbour_card(village.people["塘三"], **acting())
     member.post("/card/", {"number": issued.card.number, "pin": issued.pin})
     assert "13 股" in member.get(url).text
     assert "您的份额" not in Client().get(url).text

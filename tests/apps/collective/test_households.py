@@ -114,10 +114,10 @@ def test_a_plan_names_whom_it_leaves_out_to_the_keeper_and_counts_them_in_public
 def test_a_member_far_away_is_stood_for_by_her_household_alone(roll):
     how = roll.sit(plan(roll))
     lines = dict(roll.books.group.meetings.get().roll.values_list("name", "uuid"))
-    father, neighbour = (meetings.sign_in(listed=lines[name], **how).uuid for name in ("柳大山", "桥大娘"))
+    father, neighbour = (meetings.sign_in_attendee(listed=lines[name], **how).uuid for name in ("柳大山", "桥大娘"))
     with pytest.raises(Refusal, match="同一户"):
-        meetings.sign_in(listed=lines["柳远芳"], proxy=neighbour, **how)
-    assert meetings.sign_in(listed=lines["柳远芳"], proxy=father, **how).capacity == "stakeholder"
+        meetings.sign_in_attendee(listed=lines["柳远芳"], proxy=neighbour, **how)
+    assert meetings.sign_in_attendee(listed=lines["柳远芳"], proxy=father, **how).capacity == "stakeholder"
 
 
 def bank(row):

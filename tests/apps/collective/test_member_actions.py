@@ -10,7 +10,7 @@ from mulin.apps.collective import personal_data, queries
 from mulin.apps.collective.actions import deciding, members
 from mulin.apps.collective.models import Stake
 from mulin.core.records import checks
-from mulin.core.records.day_corrections import correct_days
+from mulin.core.records.day_corrections import correct_record_dates
 from mulin.core.refusals import Changed, Refusal
 from tests.apps.collective.cooperative import at, iso, moment
 
@@ -95,13 +95,13 @@ def test_a_bank_account_is_kept_for_two_years_after_the_stake_ended(coop):
 def test_the_last_day_of_a_membership_is_corrected_but_not_into_her_next_one(coop):
     stake = coop.member("荷大")
     members.end(stake=stake, on=iso("2026-02-10"), reason="left", why="申请书", **at("2026-03-31"))
-    correct_days(row=stake, days={"ends_on": iso("2026-02-20")}, **at("2026-03-31"))
+    correct_record_dates(row=stake, days={"ends_on": iso("2026-02-20")}, **at("2026-03-31"))
     assert [len(shares_on(day)) for day in ("2026-02-20", "2026-02-21")] == [1, 0]
-    assert not [one for one in checks.findings() if "集体资产" in one.what]
+    assert not [one for one in checks.run_integrity_checks() if "集体资产" in one.what]
     again = {"books": stake.books, "person": stake.person, "name": stake.name, "shares": 100}
     Stake.objects.create(starts_on=iso("2026-03-01"), **again)
     with pytest.raises(Refusal, match="重新登记"):
-        correct_days(row=stake, days={"ends_on": iso("2026-03-01")}, **at("2026-03-31"))
+        correct_record_dates(row=stake, days={"ends_on": iso("2026-03-01")}, **at("2026-03-31"))
 
 
 def test_the_first_day_of_a_membership_is_corrected_but_not_into_her_last_one(coop):
@@ -111,7 +111,7 @@ def test_the_first_day_of_a_membership_is_corrected_but_not_into_her_last_one(co
     members.admit(books=earlier.books, rows=[stake], **at("2026-03-31"))
 
     def correct(row, day):
-        correct_days(row=row, days={"starts_on": iso(day)}, **at("2026-03-31"))
+        correct_record_dates(row=row, days={"starts_on": iso(day)}, **at("2026-03-31"))
 
     correct(stake, "2026-02-20")
     assert [shares_on(day) for day in ("2026-02-19", "2026-02-20")] == [[], [100]]
@@ -123,14 +123,14 @@ def test_the_first_day_of_a_membership_is_corrected_but_not_into_her_last_one(co
     members.change(stake=stake, shares=250, why="继承", **at("2026-03-31"))
     with pytest.raises(Changed):  # the new row begins where the old one ends
         correct(Stake.objects.get(shares=250), "2026-03-01")
-    assert not [one for one in checks.findings() if "集体资产" in one.what]
+    assert not [one for one in checks.run_integrity_checks() if "集体资产" in one.what]
 
 
 def test_the_last_day_of_a_changed_stake_is_not_corrected(coop):
     stake = coop.member("荷大")
     members.change(stake=stake, shares=250, why="继承", **at("2026-03-31"))
     with pytest.raises(Changed):
-        correct_days(row=stake, days={"ends_on": iso("2026-03-01")}, **at("2026-04-10"))
+        correct_record_dates(row=stake, days={"ends_on": iso("2026-03-01")}, **at("2026-04-10"))
     assert shares_on("2026-03-15") == [100]
 
 

@@ -59,7 +59,7 @@ def test_the_stakes_of_the_decided_day_hold(village, plan):
 
 
 def by_card(person) -> Client:
-    client, issued = Client(), access.issue_card(person, **acting())
+    client, issued = Client(), access.issue_neighbour_card(person, **acting())
     assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
     return client
 
@@ -103,7 +103,7 @@ def test_no_address_shows_a_members_sum_to_another(village, plan, keeper, world,
     assert Look.objects.filter(subject=she.uuid, field="portion").count() == 2
     assert keeper.get(f"/payouts/{number}/?save=xlsx").status_code == 200
     Portion.objects.filter(stake__name="荷大").update(fen=1)
-    assert [one.where for one in checks.findings()] == [number]
+    assert [one.where for one in checks.run_integrity_checks()] == [number]
 
 
 @verified
@@ -139,7 +139,7 @@ def test_the_list_is_posted_and_nobody_on_it_is_struck_off_or_divorced_out(villa
 @verified
 def test_her_erasure_takes_the_account_and_leaves_the_roll(village):
     members.set_account(stake=village.stakes["荷二"], account="6200000000001234", **acting())
-    (part,) = (one for one in personal_data.every() if one.name == "collective")
+    (part,) = (one for one in personal_data.list_personal_data_stores() if one.name == "collective")
     she = village.people["荷二"]
     assert "6200000000001234" in [line.text for line in part.lines(she)]
     part.erase(she, acting()["by"], timezone.now())

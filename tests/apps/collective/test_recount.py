@@ -103,7 +103,7 @@ def revoke(row, chance, how):
 def take_step(row, chance, today):
     how, days = at(str(today)), [one.day for one in queries.dues(row)] or [today]
     due, fen, late = chance.choice(days), chance.randint(1, 9000_00), today + chance.randint(-25, 700) * ONE
-    lines = [str(one.uuid) for one in money.standing(money.lines(row.thread))]
+    lines = [str(one.uuid) for one in money.list_unreversed_lines(money.list_money_lines(row.thread))]
     said = {"contract": row, "why": "记", **how}
     steps = [
         *[lambda: contracts.pay(contract=row, due=due, through=days[-1], fen=fen, on=today, **how)] * 4,

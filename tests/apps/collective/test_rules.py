@@ -94,7 +94,7 @@ KINDS = {"机动地": "land", "机耕路": "other", "机房": "building", "地�
 
 
 def fen(text):
-    return typed.read_sum(text).hundredths
+    return typed.parse_money(text).hundredths
 
 
 @pytest.mark.parametrize(

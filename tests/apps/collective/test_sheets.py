@@ -6,7 +6,7 @@ import pytest
 
 from mulin.apps.collective.actions import assets
 from mulin.apps.collective.models import Asset, Contract, Stake
-from mulin.core.csv_export import as_xlsx
+from mulin.core.csv_export import build_xlsx
 from mulin.core.people.actions import add_person
 from mulin.project.imports import undoing
 from tests.apps.collective.village import ASSETS, acting, file
@@ -17,7 +17,7 @@ LEASE = "一号店面、Z03,荷香商店,2020.5.1,2045.4.30,1500,半年付,每�
 
 
 def test_a_sheet_read_twice_makes_no_doubles_and_what_vanished_is_asked_about(village):
-    assert village.bring("assets", as_xlsx(line.split(",") for line in ASSETS.splitlines())).same == 10
+    assert village.bring("assets", build_xlsx(line.split(",") for line in ASSETS.splitlines())).same == 10
     assert Asset.objects.values_list("kind", "area", "fen").get(code="Z07") == ("building", 380_00, 120_000_00)
     plan = village.bring("assets", ASSETS.replace("9.25", "9.5").rpartition("Z10")[0])
     assert (plan.new, plan.changed, plan.same) == (0, 1, 8)

@@ -15,13 +15,13 @@ from mulin.apps.collective.rules import rent
 from mulin.apps.deliberation import actions as floor
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.actions import Particulars
-from mulin.core.meetings.rules import Count
+from mulin.core.meetings.actions import CallDetails
+from mulin.core.meetings.rules import ChannelCount
 from mulin.core.people.actions import add_person
 from mulin.core.places.actions import add_place
 from mulin.core.places.models import Place
 from mulin.core.records import money
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.project.imports import history
 from mulin.project.imports.lists import KINDS, bring_in
 from mulin.project.spreadsheet import read
@@ -68,7 +68,9 @@ class Village:
         self.doer = group(self.place, f"{code}:company", "unit", f"{name}实业公司")
         self.books = books.open_books(place=self.place, kind="collective", name=f"{name}合作社", **how)
         self.bring("assets", ASSETS, ago=200)
-        books.record(books=self.books, sums=[money.Sum("opening", 100_000_00, day(200), incoming=True)], **how)
+        books.record(
+            books=self.books, sums=[money.MoneyLineInput("opening", 100_000_00, day(200), incoming=True)], **how
+        )
         born = {
             "荷大": (1950, 0, 1000),
             "荷二": (1955, 0, 750),
@@ -109,21 +111,21 @@ class Village:
         how = acting(ago + 16)
         number = deciding.propose(row=row, procedure=procedure, **how).thread.number
         starts_at: datetime = acting(ago)["now"]
-        owners = Particulars(part=row.books.group.place, area=300) if procedure == "owners_major" else None
-        meetings.call(number=number, starts_at=starts_at, room="礼堂", particulars=owners, **how)
+        owners = CallDetails(part=row.books.group.place, area=300) if procedure == "owners_major" else None
+        meetings.call_meeting(number=number, starts_at=starts_at, room="礼堂", particulars=owners, **how)
         if owners:
-            meetings.enlist(number=number, lines=[meetings.Entitled("owner", name=n) for n in "甲乙丙"], **how)
-        meetings.post_notice(number=number, posted_at=how["now"], where="公开栏", **how)
+            meetings.add_to_roll(number=number, lines=[meetings.NewRollLine("owner", name=n) for n in "甲乙丙"], **how)
+        meetings.record_notice_posted(number=number, posted_at=how["now"], where="公开栏", **how)
         return {"number": number, "by": SYSTEM, "now": starts_at}
 
     def decide(self, row: Any, procedure: str = "member_assembly", aside: str = "", text: str = "") -> str:
         """Passed 140 days ago, in force 120 days ago; gives the resolution's number."""
         how = self.sit(row, procedure)
         roll = row.books.group.meetings.get(thread__number=how["number"]).roll.order_by("pk")
-        seats = {line.name: meetings.sign_in(listed=line.uuid, **how).uuid for line in roll}
-        meetings.open_session(**how)
+        seats = {line.name: meetings.sign_in_attendee(listed=line.uuid, **how).uuid for line in roll}
+        meetings.open_meeting_sitting(**how)
         if aside:
-            meetings.stand_aside(seat=seats.pop(aside), order=1, **how)
+            meetings.record_attendee_recusal(seat=seats.pop(aside), order=1, **how)
         area = {"area": 300, "area_yes": 300} if procedure == "owners_major" else {}
         return self.resolve(how, list(seats.values()), text or motions.word_motion(row), **area)
 
@@ -131,12 +133,12 @@ class Village:
         motion = floor.move(item=1, text=text, mover=seats[0], **how).uuid
         floor.second(motion=motion, seat=seats[1], **how)
         floor.close_debate(motion=motion, **how)
-        floor.count(motion=motion, counts=[Count("hand", len(seats), 0, 0, **area)], **how)
+        floor.count(motion=motion, counts=[ChannelCount("hand", len(seats), 0, 0, **area)], **how)
         number = floor.resolve(motion=motion, **how).thread.number
-        meetings.dispose(order=1, text="通过", **how)
-        meetings.close(**how)
+        meetings.record_item_result(order=1, text="通过", **how)
+        meetings.close_meeting(**how)
         after = how | {"number": number}
-        floor.set_duty(owner=self.doer, what="照办", due=local_day(how["now"]) + timedelta(days=300), **after)
+        floor.set_duty(owner=self.doer, what="照办", due=to_local_date(how["now"]) + timedelta(days=300), **after)
         floor.post(where="公开栏", **after)
         floor.put_in_force(**after | {"now": how["now"] + timedelta(days=20)})
         return number

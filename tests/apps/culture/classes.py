@@ -13,28 +13,28 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people import search
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility, Place
-from mulin.core.places.normal import name_key
-from mulin.core.records.days import local_day, midnight, seal_until
+from mulin.core.places.normal import build_name_key
+from mulin.core.records.days import record_missing_daily_checksums, start_of_day, to_local_date
 
 NAMES = [family + given for given in ("春兰", "秋生", "冬梅", "夏荷", "长青") for family in "赵钱孙周吴郑冯陈"]
 
 
 def at(days: int, hour: float = 0) -> datetime:
     """An hour of a day, counted from today."""
-    return midnight(local_day(timezone.now()) + timedelta(days=days)) + timedelta(hours=hour)
+    return start_of_day(to_local_date(timezone.now()) + timedelta(days=days)) + timedelta(hours=hour)
 
 
 def room(name: str, seats: int | None, path: str = "BG/GH/") -> Facility:
-    point = {"lat_e7": 302500000, "lon_e7": 1201500000, "source": "编的", "starts_on": local_day(at(-900))}
+    point = {"lat_e7": 302500000, "lon_e7": 1201500000, "source": "编的", "starts_on": to_local_date(at(-900))}
     return Facility.objects.get_or_create(need="activity", name=name, place_path=path, capacity=seats, **point)[0]
 
 
 def neighbours(door: Place, many: int) -> list[Person]:
-    rows = [Person(name=name, name_key=name_key(name), added_at=at(-900)) for name in NAMES[:many]]
+    rows = [Person(name=name, name_key=build_name_key(name), added_at=at(-900)) for name in NAMES[:many]]
     for row in rows:
         row.place, row.place_path, row.birth_year = door, door.path, 1950
     for row in Person.objects.bulk_create(rows):
-        search.name(row)
+        search.index_person(row)
     return rows
 
 
@@ -72,7 +72,7 @@ class Class:
     def draw(self) -> Class:
         night = at(self.day + 2, 0.1)
         self.close()
-        seal_until(local_day(night), now=night)
+        record_missing_daily_checksums(to_local_date(night), now=night)
         places.advance(now=night)
         return self
 

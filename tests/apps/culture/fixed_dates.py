@@ -49,4 +49,4 @@ def record(activity: Activity, starts: str, minutes: int = 120, **columns: Any) 
 
 
 def due_days(world: World, kind: str, now: str) -> list[str]:
-    return [str(task.due) for task in owed.waiting(world.clerk, now=moment(now), only=kind)]
+    return [str(task.due) for task in owed.list_open_tasks(world.clerk, now=moment(now), only=kind)]

@@ -22,8 +22,8 @@ from mulin.apps.culture.actions import (
 )
 from mulin.apps.culture.actions.planning import When, Words
 from mulin.apps.culture.rules import filing
-from mulin.core.gate import PASSER_BY
-from mulin.core.groups.actions import appoint, found_group
+from mulin.core.gate import ANONYMOUS
+from mulin.core.groups.actions import appoint_to_office, create_group
 from mulin.core.records import money
 from tests.actions.lines import Open
 from tests.actions.scene import Scene, who_may
@@ -78,10 +78,12 @@ def test_an_association(s: Scene) -> None:
 
 def announce_course(s: Scene, **more: object) -> Class:
     """A course of a club, with a leader of its own."""
-    club = found_group(key="GH:club", kind="association", name="老年学堂", place=s.world.gh, **s.system)
+    club = create_group(key="GH:club", kind="association", name="老年学堂", place=s.world.gh, **s.system)
     officer, former, leader = s.person("周会长"), s.person("老会长"), s.person("吴老师")
-    appoint(group=club, title="会长", person=former, starts_on=date(2020, 1, 1), ends_on=date(2021, 1, 1), **s.system)
-    appoint(group=club, title="会长", person=officer, starts_on=date(2022, 1, 1), **s.system)
+    appoint_to_office(
+        group=club, title="会长", person=former, starts_on=date(2020, 1, 1), ends_on=date(2021, 1, 1), **s.system
+    )
+    appoint_to_office(group=club, title="会长", person=officer, starts_on=date(2022, 1, 1), **s.system)
     for name, person in (("officer", officer), ("former officer", former), ("leader", leader), ("guest", s.world.wang)):
         s.party(name, person)
     return Class(s.world.gh, group=club, leader=leader, **more)
@@ -114,8 +116,8 @@ def test_planning_an_activity(s: Scene) -> None:
     do(dates.move, order=2, to=When(at(6, 9), at(6, 11), spot="广场"), why="下雨")
     do(dates.cancel, order=2, why="还下雨")
     do(dates.change_day, day=None, why="不办了")
-    do(planning.book, sums=[money.Sum("gift", 5000, s.today, incoming=True)])
-    do(planning.counter, uuid=str(money.lines(fair.thread).get().uuid), why="记错了")
+    do(planning.book, sums=[money.MoneyLineInput("gift", 5000, s.today, incoming=True)])
+    do(planning.counter, uuid=str(money.list_money_lines(fair.thread).get().uuid), why="记错了")
     do(planning.report, outcome="没有办成")
 
 
@@ -156,7 +158,7 @@ def test_places_of_a_course(s: Scene) -> None:
 @who_may({checking.check: "activity.run and people.edit"})
 def test_checking_sign_ups_made_without_a_card(s: Scene) -> None:
     course = announce_course(s, seats=8)
-    cardless.sign_up(name="王桂芳", door="3-201", phone="00000001001", **course.how(by=PASSER_BY))
+    cardless.sign_up(name="王桂芳", door="3-201", phone="00000001001", **course.how(by=ANONYMOUS))
     s.do(checking.check, number=course.number, answers={course.row.sign_ups.get().uuid: s.world.wang}, by=s.worker)
 
 

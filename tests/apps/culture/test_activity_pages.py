@@ -11,10 +11,10 @@ from icalendar import Calendar
 from mulin.apps.culture.actions import dates, lessons, places
 from mulin.apps.culture.actions.planning import When
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
-from mulin.core.access.actions import issue_card
+from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Proof
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.apps.culture.classes import Class, at, neighbours, room
 from tests.browsers import signed_in
 from tests.world import build
@@ -26,7 +26,7 @@ def world(db):
 
 
 def with_card(person) -> Client:
-    client, issued = Client(), issue_card(person, by=SYSTEM, now=timezone.now())
+    client, issued = Client(), issue_neighbour_card(person, by=SYSTEM, now=timezone.now())
     assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
     return client
 
@@ -34,7 +34,7 @@ def with_card(person) -> Client:
 def test_a_class_from_the_counter_to_the_certificate(world):
     desk, hall = signed_in("gh-worker", "worker", world.gh), room("礼堂", 30)
     said = {"kind": "course", "title": "手机课", "place": "BG/GH/", "room": hall.uuid, "leader": "李志强"}
-    when = {"day": str(local_day(at(6))), "starts": "上午9点", "ends": "十一点"}
+    when = {"day": str(to_local_date(at(6))), "starts": "上午9点", "ends": "十一点"}
     assert desk.post("/desk/activities/new/", said | when).status_code == 302
     row = Activity.objects.get()
     assert (row.places, row.closes_at, row.leader) == (30, at(3, 17), world.li)
@@ -102,7 +102,7 @@ def test_a_subscribed_calendar_follows_a_move(world):
     dates.move(order=1, to=When(at(5, 14), at(5, 16), spot="三楼"), why="老师有事", **course.how(1))
     assert event()[::2] == (uid, at(5, 14))
     assert event()[1] > sequence
-    month = f"{local_day(Occasion.objects.get().starts_at):%Y-%m}"
+    month = f"{to_local_date(Occasion.objects.get().starts_at):%Y-%m}"
     assert [
         "手机课" in Client().get("/calendar/", {"month": month, "place": p}).text for p in ("BG/GH/", "BG/YX/")
     ] == [True, False]
@@ -127,7 +127,7 @@ def test_the_cached_programme_follows_the_money_and_the_gaps_are_always_fresh(wo
     assert "还缺 2 位" in desk.get(page).text
     assert desk.post(page, {"do": "help", "who": "王桂芳", "shift": Occasion.objects.get().uuid}).status_code == 302
     assert "还缺 1 位" in desk.get(page).text
-    tea = {"do": "money", "planned": "yes", "kind": "food", "what": "茶叶", "fen": "30", "day": local_day(at(3))}
+    tea = {"do": "money", "planned": "yes", "kind": "food", "what": "茶叶", "fen": "30", "day": to_local_date(at(3))}
     assert desk.post(keep, tea).status_code == 302
     assert "预算 ¥30.00" in desk.get(page).text
     assert (

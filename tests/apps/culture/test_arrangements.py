@@ -13,13 +13,13 @@ from mulin.apps.culture.actions.planning import When, Words
 from mulin.apps.culture.models import SignUp
 from mulin.apps.nearby.actions import facilities
 from mulin.core.gate import SYSTEM
-from mulin.core.groups.actions import appoint, end_office, found_group
+from mulin.core.groups.actions import appoint_to_office, create_group, end_office
 from mulin.core.notifications import watching
 from mulin.core.notifications.models import Notification, Setback
-from mulin.core.people.actions import mark_left
-from mulin.core.people.guests import Guest
+from mulin.core.people.actions import record_departure
+from mulin.core.people.guests import GuestDetails
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.project.tick import tick
 from tests.apps.culture.classes import Class, at, room
 from tests.browsers import signed_in
@@ -43,7 +43,7 @@ def course(world, hall):
 
 def tasks(world, now=None) -> list[str]:
     tick(now := now or at(0, 11))
-    return [task.text for task in owed.waiting(world.worker, now=now, only="culture.setback")]
+    return [task.text for task in owed.list_open_tasks(world.worker, now=now, only="culture.setback")]
 
 
 def change(hall, hour: float, **facts) -> None:
@@ -126,7 +126,7 @@ def test_a_handled_setback_is_a_task_again_for_another_cause(world, hall, course
     course.sign(world.li)
     change(hall, 10, capacity=1)
     assert tasks(world) == ["手机课 · 场地坐不下"]
-    watching.mark_handled(setback=Setback.objects.get(), by=world.worker, now=at(0, 11))
+    watching.mark_setback_handled(setback=Setback.objects.get(), by=world.worker, now=at(0, 11))
     assert (tasks(world), Notification.objects.count()) == ([], 2)
     facilities.close_facility(facility=hall, by=SYSTEM, now=at(0, 11))
     assert tasks(world) == ["手机课 · 场地已停用"]
@@ -142,14 +142,14 @@ def test_a_party_hears_that_fewer_places_leave_it_no_chance(world):
 
 def test_ending_the_office_of_a_leader_asks_for_another(world):
     how = {"by": SYSTEM, "now": at(0, 8)}
-    club = found_group(key="GH:club", kind="association", name="老年学堂", place=world.gh, **how)
-    office = appoint(group=club, title="会长", person=world.li, starts_on=date(2020, 1, 1), **how)
+    club = create_group(key="GH:club", kind="association", name="老年学堂", place=world.gh, **how)
+    office = appoint_to_office(group=club, title="会长", person=world.li, starts_on=date(2020, 1, 1), **how)
     Class(world.gh, group=club, leader=world.li)
-    assert [one.title for _watch, one in watching.list_dependents([office], at(0, 9))] == ["手机课"]
+    assert [one.title for _watch, one in watching.list_dependent_arrangements([office], at(0, 9))] == ["手机课"]
     assert tasks(world) == []
     end_office(office=office, **how)
     assert tasks(world) == ["手机课 · 带队人已卸任或不在本地"]
-    appoint(group=club, title="顾问", person=world.li, starts_on=local_day(at(1)), **how)
+    appoint_to_office(group=club, title="顾问", person=world.li, starts_on=to_local_date(at(1)), **how)
     assert tasks(world) == []
 
 
@@ -169,11 +169,11 @@ def test_the_forms_of_a_room_name_what_depends_on_it(world, hall, course):
 
 def test_a_quiet_check_asks_the_same_number_of_queries_however_much_is_arranged(world, hall, course):
     with statements() as few:
-        watching.check(now=at(0, 11))
+        watching.check_arrangements(now=at(0, 11))
     for day in (5, 10, 15):
         Class(world.gh, day=day, room=hall, seats=3).sign(world.li)
     with statements() as many:
-        watching.check(now=at(0, 11))
+        watching.check_arrangements(now=at(0, 11))
     assert len(many) == len(few)
 
 
@@ -192,9 +192,9 @@ def test_the_class_hears_of_a_new_leader_once_and_not_that_one_is_sought(world):
     course.sign(world.wang)
 
     def name_leader(name):
-        planning.describe(words=Words("手机课"), leader=Guest(name), **course.how(0, 11))
+        planning.describe(words=Words("手机课"), leader=GuestDetails(name), **course.how(0, 11))
 
-    mark_left(person=world.li, by=world.worker, now=at(0, 10))
+    record_departure(person=world.li, by=world.worker, now=at(0, 10))
     name_leader("马兰")
     name_leader("周青")
     assert ring(world.wang, at(0, 12)) == ["“手机课”：老师或带队人有调整，已经安排好了。"]
@@ -226,7 +226,7 @@ def name_day(days: int) -> str:
 def test_a_part_left_behind_is_a_task_and_its_people_are_warned(world, fair, step):
     festival, _banquet = fair
     worker = signed_in("gh-worker", "worker", world.gh)
-    form = {"do": step, "day": local_day(at(10)), "starts": "09:00", "ends": "11:00", "spot": "二楼", "why": "下雨"}
+    form = {"do": step, "day": to_local_date(at(10)), "starts": "09:00", "ends": "11:00", "spot": "二楼", "why": "下雨"}
     assert LEFT in worker.post(f"/desk/activities/{festival.number}/1/", form, follow=True).text
     assert tasks(world) == [LEFT]
     assert LEFT.partition(" · ")[2] in worker.get(f"/desk/setbacks/{Setback.objects.get().uuid}/").text
@@ -244,7 +244,7 @@ def test_a_part_that_follows_its_festival_is_announced_once(world, fair):
     move_to(banquet, 10)
     assert tasks(world, at(0, 12)) == []
     assert ["改在" in text for text in ring(world.wang, at(0, 12))] == [True]
-    dates.change_day(day=local_day(at(10)), to=local_day(at(12)), why="下雨", **festival.how(0, 13))
+    dates.change_day(day=to_local_date(at(10)), to=to_local_date(at(12)), why="下雨", **festival.how(0, 13))
     assert tasks(world, at(0, 14)) == []
 
 

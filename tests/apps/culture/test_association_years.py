@@ -37,9 +37,9 @@ def test_dates_count_from_new_year_to_new_year(world: World) -> None:
 def test_money_counts_from_new_year_to_new_year_and_the_rest_is_brought_forward(world: World) -> None:
     choir, sums = found(world), []
     for edge, fen in zip(EDGES, (1, 2, 4, 8), strict=True):
-        sums.append(money.Sum("grant", 1000 * fen, day(edge[:10]), incoming=True))
-        sums.append(money.Sum("goods", 10 * fen, day(edge[:10]), incoming=False))
-    money.record(choir.thread, sums, by=world.worker, now=moment("2028-02-01"))
+        sums.append(money.MoneyLineInput("grant", 1000 * fen, day(edge[:10]), incoming=True))
+        sums.append(money.MoneyLineInput("goods", 10 * fen, day(edge[:10]), incoming=False))
+    money.record_money_lines(choir.thread, sums, by=world.worker, now=moment("2028-02-01"))
     year = queries.counted(choir, 2027, day("2028-02-01"))
     assert (year.fen_before, year.fen_in, year.fen_out) == (990, 6000, 60)
 

@@ -16,7 +16,7 @@ from mulin.apps.culture.models import Activity, Association, Occasion, Presence,
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import filing
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.actions import found_group
+from mulin.core.groups.actions import create_group
 from mulin.core.notifications.models import Notification
 from mulin.core.people import personal_data, search
 from mulin.core.people.models import Person
@@ -46,7 +46,7 @@ def joined(world: World, row: Association, count: int) -> None:
         Person(name=f"邻居{n}", place=world.door, place_path=world.door.path, added_at=NOON) for n in range(count)
     ]
     for one in Person.objects.bulk_create(people):
-        search.name(one)
+        search.index_person(one)
     actions.admit(number=row.number, people=people, by=world.worker, now=NOON)
 
 
@@ -56,7 +56,7 @@ def filed(world: World, row: Association, **more: Any) -> None:
 
 
 def tasks(viewer: Viewer, days: int = 0) -> dict[str, date]:
-    return {task.kind.name: task.due for task in owed.waiting(viewer, now=later(days=days))}
+    return {task.kind.name: task.due for task in owed.list_open_tasks(viewer, now=later(days=days))}
 
 
 def test_from_the_idea_through_sleep_to_its_end(world: World, choir: Association) -> None:
@@ -86,10 +86,10 @@ def test_from_the_idea_through_sleep_to_its_end(world: World, choir: Association
     actions.stop(number=choir.number, why="散了", for_good=True, by=world.clerk, now=later(days=9))
     assert queries.posted(YearAccount.objects.get(whole=True)).members == 10
     assert not queries.listed(world.worker, "list").exists()
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
     YearAccount.objects.update(figures="{}")
     Association.objects.update(state=filing.FILED)
-    assert len(list(checks.findings())) == 2
+    assert len(list(checks.run_integrity_checks())) == 2
 
 
 def test_registering_wants_fifty_members_thirty_thousand_yuan_and_its_code(world: World, choir: Association) -> None:
@@ -134,7 +134,7 @@ def test_a_committee_or_a_shop_is_refused_with_the_rule(world: World, name: str,
 
 
 def test_a_group_entered_before_is_taken_over_once(world: World) -> None:
-    group = found_group(key="GH:choir", kind="association", name=CHOIR.name, place=world.gh, by=SYSTEM, now=NOON)
+    group = create_group(key="GH:choir", kind="association", name=CHOIR.name, place=world.gh, by=SYSTEM, now=NOON)
     row = actions.found(about=CHOIR, place=world.gh, leader=world.li, by=world.worker, now=NOON)
     assert row.group == group
     with pytest.raises(Refusal, match=row.number):
@@ -161,10 +161,12 @@ def test_the_year_is_counted_posted_and_printed(world: World, choir: Association
             [Presence(occasion=one, person=world.wang), Presence(occasion=one, person=world.li, helped=day == 1)]
         )
     how: dict[str, Any] = {"by": world.worker, "now": later(days=320)}
-    day, spent = date(2026, 12, 31), money.Sum("goods", 70_00, date(2026, 5, 1), incoming=False)
-    _grant, wrong = money.record(choir.thread, [money.Sum("grant", 500_00, day, incoming=True), spent], **how)
-    money.counter(choir.thread, str(wrong.uuid), why="重了", **how)
-    money.record(thread, [spent, replace(spent, planned=True), replace(spent, day=date(2027, 1, 1))], **how)
+    day, spent = date(2026, 12, 31), money.MoneyLineInput("goods", 70_00, date(2026, 5, 1), incoming=False)
+    _grant, wrong = money.record_money_lines(
+        choir.thread, [money.MoneyLineInput("grant", 500_00, day, incoming=True), spent], **how
+    )
+    money.reverse_money_line(choir.thread, str(wrong.uuid), why="重了", **how)
+    money.record_money_lines(thread, [spent, replace(spent, planned=True), replace(spent, day=date(2027, 1, 1))], **how)
     assert tasks(world.worker, 320)["culture.account"] == date(2027, 3, 31)
     for _twice in range(2):
         actions.post(number=choir.number, year=2026, **how)
@@ -198,7 +200,7 @@ def test_the_counter_names_all_it_cannot_find_and_strangers_see_no_member(world:
 def test_her_number_leaves_the_page_with_her(world: World, choir: Association) -> None:
     world.li.phone = "13800001234"
     actions.describe(number=choir.number, about=replace(CHOIR, phone="138 0000 1234"), by=world.worker, now=NOON)
-    part = personal_data.find("associations")
+    part = personal_data.find_personal_data_store("associations")
     assert part
     assert part.erase(world.li, world.clerk, NOON).gone == 1
     assert not Association.objects.get().group.phone

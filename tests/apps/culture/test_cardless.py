@@ -15,11 +15,11 @@ from mulin.apps.culture.actions import cardless, checking, rolls, signing
 from mulin.apps.culture.models import Presence, SignUp
 from mulin.apps.culture.queries import lists
 from mulin.core.access.models import Look
-from mulin.core.gate import PASSER_BY, SYSTEM
+from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.people import personal_data
 from mulin.core.people.actions import withdraw_consent
-from mulin.core.people.actions.merging import take_apart
-from mulin.core.people.erasing import forget
+from mulin.core.people.actions.merging import unmerge_people
+from mulin.core.people.erasing import erase_person
 from mulin.core.people.models import Consent, Merge, Person
 from mulin.core.records import owed, retention
 from mulin.core.records.checks import Finding
@@ -37,7 +37,7 @@ def worker(world):
 
 
 def scan(course, days=0, hour=9, **said) -> cardless.Receipt:
-    return cardless.sign_up(**STRANGER | said, **course.how(days, hour, PASSER_BY))
+    return cardless.sign_up(**STRANGER | said, **course.how(days, hour, ANONYMOUS))
 
 
 def flood(course, many, **more) -> None:
@@ -56,7 +56,7 @@ def answer(course, world, *answers, days=0, hour=10) -> None:
 
 
 def tasks(world, now, *names) -> list[str]:
-    return [name for name in names if list(owed.waiting(world.worker, now=now, only=name))]
+    return [name for name in names if list(owed.list_open_tasks(world.worker, now=now, only=name))]
 
 
 def read_main(response) -> str:
@@ -104,7 +104,7 @@ def test_a_typed_name_does_not_keep_the_resident_off_the_list_or_cost_her_the_pl
     receipt = scan(course, **WANG)
     (own,) = course.sign(world.wang)
     answer(course, world, world.wang)
-    cardless.give_back(receipt=receipt, **course.how(by=PASSER_BY))
+    cardless.give_back(receipt=receipt, **course.how(by=ANONYMOUS))
     assert (states(course), own != receipt.code) == (["double", "entered"], True)
 
 
@@ -158,9 +158,9 @@ def test_unchecked_sign_ups_cannot_fill_a_room(world):
 def test_the_next_pending_one_counts_when_an_unchecked_one_leaves(world):
     course = Class(world.gh, seats=4)
     first, second, _third = (scan(course, name=name) for name in NAMES[:3])
-    cardless.give_back(receipt=second, **course.how(by=PASSER_BY))
+    cardless.give_back(receipt=second, **course.how(by=ANONYMOUS))
     assert states(course) == ["entered", "gone", "pending"]
-    cardless.give_back(receipt=first, **course.how(by=PASSER_BY))
+    cardless.give_back(receipt=first, **course.how(by=ANONYMOUS))
     assert states(course) == ["gone", "gone", "entered"]
 
 
@@ -213,7 +213,7 @@ def test_a_wrong_confirmation_can_be_taken_apart(world):
     course = Class(world.gh, seats=20)
     scan(course)
     answer(course, world, world.wang)
-    take_apart(merge=Merge.objects.get(), by=world.worker, now=at(0, 11))
+    unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at(0, 11))
     assert (SignUp.objects.get().person.name, SignUp.objects.get().is_resident) == ("马兰", False)
 
 
@@ -277,14 +277,14 @@ def test_consent_is_recorded_and_erasure_takes_door_and_receipt(world):
     receipt = scan(course)
     guest, consent = SignUp.objects.get().person, Consent.objects.get()
     assert (consent.person, consent.subject, "门牌" in consent.wording) == (guest, course.number, True)
-    assert any("河西村" in str(row) for part in personal_data.every() for row in part.lines(guest))
-    forget(person=guest, by=SYSTEM, now=at(0, 10))
+    assert any("河西村" in str(row) for part in personal_data.list_personal_data_stores() for row in part.lines(guest))
+    erase_person(person=guest, by=SYSTEM, now=at(0, 10))
     assert list(SignUp.objects.values_list("name", "door", "state")) == [("", "", "gone")]
     assert (cardless.find_by_receipt(course.number, receipt), Consent.objects.count()) == (None, 0)
 
 
 def test_retention_takes_the_door_with_the_guest(world):
     scan(Class(world.gh))
-    kept, later = next(one for one in retention.every() if one.name == "people.guests"), at(740)
+    kept, later = next(one for one in retention.list_data_categories() if one.name == "people.guests"), at(740)
     kept.remove(list(kept.due(later, kept.days)), later)
     assert list(SignUp.objects.values_list("person", "name", "door", "secret_mac")) == [(None, "", "", "")]

@@ -10,8 +10,8 @@ from mulin.apps.culture.models import Activity, Presence, SignUp
 from mulin.core.gate import SYSTEM
 from mulin.core.notifications.models import Notification
 from mulin.core.people import guests
-from mulin.core.people.actions import add_person, merge_people, take_apart
-from mulin.core.people.guests import Guest
+from mulin.core.people.actions import add_person, merge_people, unmerge_people
+from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Merge, Person
 from mulin.core.records import checks, owed, retention
 from mulin.project.tick import tick
@@ -41,7 +41,7 @@ def listed(course):
 
 
 def asked(world):
-    return [task.url for task in owed.waiting(world.worker, now=timezone.now(), only="people.guest")]
+    return [task.url for task in owed.list_open_tasks(world.worker, now=timezone.now(), only="people.guest")]
 
 
 @pytest.mark.parametrize(
@@ -67,7 +67,7 @@ def test_a_guest_hears_of_her_turn_and_of_a_cancelled_date(world, desk):
     course = Class(world.gh, seats=1, dates=2)
     (first,) = course.sign(world.wang)
     course.close()
-    signing.sign_up(party=[Guest("冶阿依莎", PHONE)], **course.how(1, 18))
+    signing.sign_up(party=[GuestDetails("冶阿依莎", PHONE)], **course.how(1, 18))
     signing.give_back(code=first, **course.how(1, 19))
     dates.cancel(order=2, why="停电", **course.how(1, 20))
     hers = " ".join(Notification.objects.filter(person__guest=True, way="call").values_list("text", flat=True))
@@ -128,7 +128,7 @@ def test_a_bare_name_of_an_older_version_becomes_its_resident_or_a_guest(world, 
 
 
 def test_a_guest_who_moves_in_takes_her_place_and_her_certificate_along(world, course):
-    course.sign(Guest("马兰", PHONE))
+    course.sign(GuestDetails("马兰", PHONE))
     guest = guests.list_guests().get()
     course.roll(course.standing("in"))
     (proof,) = rolls.certify(**course.how(4))
@@ -136,16 +136,16 @@ def test_a_guest_who_moves_in_takes_her_place_and_her_certificate_along(world, c
     kept = merge_people(keep=guest, other=resident, by=world.worker, now=at(5))
     proof.refresh_from_db()
     assert (kept, kept.place, kept.phone, proof.person) == (resident, world.door, PHONE, resident)
-    assert not list(checks.findings())
-    take_apart(merge=Merge.objects.get(), by=world.worker, now=at(6))
+    assert not list(checks.run_integrity_checks())
+    unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at(6))
     assert (guests.list_guests().get(), Presence.objects.get().person) == (guest, guest)
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_a_guest_is_forgotten_two_years_after_her_last_activity(world):
-    Class(world.gh).sign(Guest("马兰", PHONE))
-    Class(world.gh, day=100).sign(Guest("马兰", PHONE))
-    assert dict(retention.run(now=at(833)))["people.guests"] == 0
-    assert dict(retention.run(now=at(836)))["people.guests"] == 1
+    Class(world.gh).sign(GuestDetails("马兰", PHONE))
+    Class(world.gh, day=100).sign(GuestDetails("马兰", PHONE))
+    assert dict(retention.delete_all_expired(now=at(833)))["people.guests"] == 0
+    assert dict(retention.delete_all_expired(now=at(836)))["people.guests"] == 1
     assert not Person.records.filter(name="马兰").exists()
     assert list(SignUp.objects.values_list("person", "name")) == [(None, "")] * 2

@@ -20,7 +20,7 @@ from mulin.apps.culture.actions import lessons, uploading
 from mulin.apps.culture.models import Lesson, Upload
 from mulin.apps.culture.rules import captions, recordings
 from mulin.apps.culture.views.lessons import SLICE
-from mulin.core.jobs.running import run_one
+from mulin.core.jobs.running import run_next_job
 from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.records import checks, owed
 from mulin.core.refusals import Refusal
@@ -55,12 +55,12 @@ def number(world: World) -> str:
 
 @pytest.fixture
 def bare(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(ffmpeg, "installed", lambda: False)
+    monkeypatch.setattr(ffmpeg, "is_ffmpeg_installed", lambda: False)
 
 
 def work() -> int:
     done = 0
-    while job := run_one(timezone.now):
+    while job := run_next_job(timezone.now):
         assert job.state == "done", job.failure
         done += 1
     return done
@@ -98,14 +98,14 @@ def test_an_upload_goes_on_where_it_broke_off(world: World, number: str) -> None
 @pytest.mark.usefixtures("bare")
 def test_without_ffmpeg_an_iphone_film_says_what_to_set(world: World, number: str) -> None:
     assert "兼容性最佳" in uploaded(world, number, mp4(b"hvc1")).get_problem_display()
-    assert "culture.mend" in {task.kind.name for task in owed.waiting(world.worker, now=NOON)}
+    assert "culture.mend" in {task.kind.name for task in owed.list_open_tasks(world.worker, now=NOON)}
     assert uploaded(world, number, mp4(b"avc1")[:3000]).problem == "broken"
     with pytest.raises(Refusal, match="不是录像"):
         uploaded(world, number, photo())
     row = uploaded(world, number, mp4(b"avc1"))
     kept = (films.folder() / row.film).read_bytes()
     assert (row.problem, len(kept), WHERE in kept) == ("", len(mp4(b"avc1")), False)
-    assert recordings.tracks(io.BytesIO(kept)).film == {b"avc1"}
+    assert recordings.read_mp4_codecs(io.BytesIO(kept)).film == {b"avc1"}
 
 
 @pytest.mark.usefixtures("bare")
@@ -154,9 +154,9 @@ def test_the_proxy_has_only_what_is_published(
     assert not (public / film).exists()
     assert not (films.folder() / film).exists()
     assert "两脚放平" in Client().get(f"/lessons/{number}/").text
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
     Lesson.objects.update(text="别的话")
-    assert [one.where for one in checks.findings()] == [number]
+    assert [one.where for one in checks.run_integrity_checks()] == [number]
 
 
 def test_nobody_publishes_her_own_and_what_nobody_finishes_goes(world: World, number: str) -> None:
@@ -170,7 +170,7 @@ def test_nobody_publishes_her_own_and_what_nobody_finishes_goes(world: World, nu
 
 
 @pytest.mark.once
-@pytest.mark.skipif(not ffmpeg.installed(), reason="ffmpeg is not installed")
+@pytest.mark.skipif(not ffmpeg.is_ffmpeg_installed(), reason="ffmpeg is not installed")
 @pytest.mark.full
 def test_ffmpeg_makes_a_film_and_an_mp3_step_by_step(
     world: World, number: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -188,7 +188,7 @@ def test_ffmpeg_makes_a_film_and_an_mp3_step_by_step(
     data = film.read_bytes()
     assert data.index(b"moov") < data.index(b"mdat")
     assert WHERE not in data
-    assert recordings.container((films.folder() / row.sound).read_bytes()) == recordings.MP3
+    assert recordings.detect_container_format((films.folder() / row.sound).read_bytes()) == recordings.MP3
     assert uploaded(world, number, mp4(b"avc1")[:3000]).problem == "broken"
 
 

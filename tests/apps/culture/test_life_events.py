@@ -11,7 +11,7 @@ from mulin.apps.culture.actions.planning import Words
 from mulin.apps.culture.models import SignUp
 from mulin.core.notifications import personal
 from mulin.core.notifications.models import Notification
-from mulin.core.people.actions import mark_left, merge_people, move, stay, take_apart
+from mulin.core.people.actions import merge_people, move_person, record_departure, undo_departure, unmerge_people
 from mulin.core.people.models import Merge, Proof
 from mulin.core.records import checks, owed
 from tests.apps.culture.classes import Class, at, neighbours
@@ -26,16 +26,16 @@ def people(world):
 @pytest.fixture(autouse=True)
 def verified(world):
     yield
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def leave(world, person, now=None):
-    mark_left(person=person, by=world.worker, now=now or at(2, 9))
+    record_departure(person=person, by=world.worker, now=now or at(2, 9))
 
 
 def undo(world, person, now=None):
     said = []
-    stay(person=person, by=world.worker, now=now or at(2, 10), report=said.append)
+    undo_departure(person=person, by=world.worker, now=now or at(2, 10), report=said.append)
     return said
 
 
@@ -48,11 +48,11 @@ def waiting_news(person):
 
 
 def hear_all(world, now):
-    personal.said(list(Notification.objects.values_list("about", flat=True)), by=world.worker, now=now)
+    personal.mark_told_by_worker(list(Notification.objects.values_list("about", flat=True)), by=world.worker, now=now)
 
 
 def vacancies(world):
-    return [task.text for task in owed.waiting(world.worker, now=at(2, 12), only="people.vacancy")]
+    return [task.text for task in owed.list_open_tasks(world.worker, now=at(2, 12), only="people.vacancy")]
 
 
 def drawn(world, people):
@@ -93,7 +93,7 @@ def test_an_accepted_place_stays_given_and_she_is_first_in_line(world, people):
         "“手机课”的名额这期间给了别人。本人排在候补第一位，会通知本人；也可以增加名额。"
     ]
     assert "候补第一位" in waiting_news(hers.person)
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
     signing.give_back(code=other.code, **course.how(2, 11))
     assert course.standing("offered") == [hers]
     signing.accept(code=hers.code, **course.how(2, 12))
@@ -137,7 +137,7 @@ def test_whoever_really_was_away_signs_up_anew(world, people):
     course = drawn(world, people)
     she = course.standing("in")[0].person
     leave(world, she)
-    move(person=she, to=world.door, by=world.worker, now=at(2, 10))
+    move_person(person=she, to=world.door, by=world.worker, now=at(2, 10))
     assert (SignUp.objects.get(person=she).state, waiting_news(she)) == ("gone", "")
 
 
@@ -178,7 +178,7 @@ def test_an_association_stops_naming_its_leader_on_the_day_he_founded_it(world, 
     leave(world, world.li, now)
     assert "李志强" not in Client().get(page).text
     assert "不能再担任" in waiting_news(people[0])
-    (task,) = owed.waiting(world.worker, now=now, only="people.vacancy")
+    (task,) = owed.list_open_tasks(world.worker, now=now, only="people.vacancy")
     assert f"{page}keep/?do=lead" in signed_in("gh-worker", "worker", world.gh).get(task.url).text
     associations.hand_over(number=row.number, leader=people[0], by=world.worker, now=now)
     assert vacancies(world) == []
@@ -190,7 +190,7 @@ def test_a_merge_leaves_the_better_place_and_offers_the_other_on(world, people):
     one, other = (row.person for row in course.standing("in"))
     merge_people(keep=one, other=other, by=world.worker, now=at(2, 9))
     assert [len(course.standing(state)) for state in ("in", "offered", "waiting")] == [1, 1, 1]
-    take_apart(merge=Merge.objects.get(), by=world.worker, now=at(2, 10))
+    unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at(2, 10))
     assert listed(course) == before
 
 
@@ -207,7 +207,7 @@ def test_parting_two_records_never_gives_out_more_places_than_there_are(world, p
     merge_people(keep=one, other=other, by=world.worker, now=at(2, 9))
     signing.accept(code=course.standing("offered")[0].code, **course.how(2, 9.5))
     said = []
-    take_apart(merge=Merge.objects.get(), by=world.worker, now=at(2, 10), report=said.append)
+    unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at(2, 10), report=said.append)
     assert [row.rank for row in course.standing("waiting")] == [0, 4]
     assert "候补第一位" in said[0]
 
@@ -222,5 +222,5 @@ def test_a_merge_leaves_one_certificate_and_the_other_number_says_so(world, peop
     assert rolls.certify(**course.how(5, 11)) == [fuller]
     answers = [Client().get("/hours/proof/", {"number": one.number}).text for one in (lesser, fuller)]
     assert ["已经作废" in answers[0], "是真的" in answers[1]] == [True, True]
-    take_apart(merge=Merge.objects.get(), by=world.worker, now=at(5, 12))
+    unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at(5, 12))
     assert [Proof.objects.get(person=one) for one in people[:2]] == [lesser, fuller]

@@ -19,7 +19,7 @@ from mulin.core.notifications.models import Notification
 from mulin.core.people import proofs
 from mulin.core.places import bookings
 from mulin.core.records import checks, figures, owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.culture.classes import Class, at, card, neighbours, room
 from tests.world import build
@@ -28,11 +28,11 @@ from tests.world import build
 @pytest.fixture
 def world(db):
     yield build()
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def tasks(viewer, now):
-    return [task.kind.name for task in owed.waiting(viewer, now=now) if task.kind.name.startswith("culture.")]
+    return [task.kind.name for task in owed.list_open_tasks(viewer, now=now) if task.kind.name.startswith("culture.")]
 
 
 def test_whoever_made_the_tea_finds_two_hours_on_her_card(world):
@@ -48,8 +48,10 @@ def test_whoever_made_the_tea_finds_two_hours_on_her_card(world):
         (world.li.pk, None, "activity", 120)
     ]
     assert not tasks(world.colleague, at(4))
-    assert figures.named("came").ask("BG/", local_day(at(0)), local_day(at(3))) == 6
-    (piece,) = (one for one in news.gather(news.Span("BG/GH/", at(0), at(5))) if one.number == course.number)
+    assert figures.find_quotable_figure("came").ask("BG/", to_local_date(at(0)), to_local_date(at(3))) == 6
+    (piece,) = (
+        one for one in news.collect_stories(news.NewsPeriod("BG/GH/", at(0), at(5))) if one.number == course.number
+    )
     assert piece.title == "手机课：来了6位"
     course.roll([pupil])  # the tea was made by somebody else after all
     assert Help.objects.get().objected_at
@@ -105,12 +107,12 @@ def test_a_room_that_is_taken_says_who_has_it_and_what_is_free(world):
         Class(world.gh, room=hall)
     with pytest.raises(Refusal, match="只坐得下 50 位"):
         Class(world.gh, day=1, room=hall, seats=51)
-    number = meetings.open_meeting(kind="talk", title="停车", place=world.gh, by=world.clerk, now=at(0)).thread.number
-    meetings.call(number=number, starts_at=at(5, 10), room="棋牌室", by=world.clerk, now=at(0))
+    number = meetings.create_meeting(kind="talk", title="停车", place=world.gh, by=world.clerk, now=at(0)).thread.number
+    meetings.call_meeting(number=number, starts_at=at(5, 10), room="棋牌室", by=world.clerk, now=at(0))
     with pytest.raises(Refusal, match=r"已经有安排：会议“停车”.*还空着的：礼堂"):
         Class(world.gh, day=2, room=other, seats=20)
     Class(world.gh, kind="shift", room=hall)
-    assert len(bookings.taken([hall.pk], at(0), at(9))[hall.pk]) == 1
+    assert len(bookings.group_bookings_by_room([hall.pk], at(0), at(9))[hall.pk]) == 1
 
 
 def test_rain_moves_or_cancels_a_whole_day_of_a_festival_with_its_parts(world):
@@ -120,8 +122,8 @@ def test_rain_moves_or_cancels_a_whole_day_of_a_festival_with_its_parts(world):
     signing.help_at(order=1, people=[world.li], **stalls[0].how())
     with pytest.raises(Refusal, match="不能约两次"):
         signing.help_at(order=1, people=[world.li], **stalls[1].how())
-    dates.change_day(day=local_day(at(3)), room=hall, why="下雨", **festival.how(2))
-    dates.change_day(day=local_day(at(4)), why="还下雨", **festival.how(2))
+    dates.change_day(day=to_local_date(at(3)), room=hall, why="下雨", **festival.how(2))
+    dates.change_day(day=to_local_date(at(4)), why="还下雨", **festival.how(2))
     assert set(Occasion.objects.values_list("order", "room", "cancelled")) == {
         (1, hall.pk, False),
         (2, ground.pk, True),
@@ -135,14 +137,14 @@ def test_rain_at_noon_leaves_the_morning_and_sends_the_afternoon_to_another_day_
     dates.add(when=[When(at(day, 12), at(day, 17), spot="广场") for day in (3, 4)], **festival.how())
     morning, film = (Class(world.gh, kind="show", parent=festival.row) for _ in range(2))
     dates.move(order=1, to=When(at(3, 15), at(3, 16), spot="草坪"), why="等天黑", **film.how())
-    dates.change_day(day=local_day(at(3)), to=local_day(at(4)), why="下雨", **festival.how(3, 11.5))
+    dates.change_day(day=to_local_date(at(3)), to=to_local_date(at(4)), why="下雨", **festival.how(3, 11.5))
     assert [one.row.occasions.get(cancelled=False).starts_at for one in (morning, film)] == [at(3, 9), at(4, 15)]
     dates.change_day(day=None, why="雨不停", **film.how(4))
     assert [one.row.thread.state for one in (festival, film)] == ["planned", "cancelled"]
 
 
 def test_an_office_holder_runs_what_her_group_runs_and_nothing_else(world):
-    office = {"title": "队长", "person": world.wang, "holder_name": "王桂芳", "starts_on": local_day(at(-9))}
+    office = {"title": "队长", "person": world.wang, "holder_name": "王桂芳", "starts_on": to_local_date(at(-9))}
     Office.objects.create(group=world.property, **office)
     practice = Class(world.gh, kind="practice", by=card(world.wang), group=world.property, dates=40)
     practice.roll([world.li])
@@ -158,7 +160,7 @@ def test_an_office_holder_runs_what_her_group_runs_and_nothing_else(world):
             refused()
     shown = [one for one in calendar.between(at(0), at(60), now=at(0)) if one.number == practice.number]
     assert sum(one.times for one in shown) == 40
-    assert len(shown) == len({local_day(one.starts).month for one in shown})
+    assert len(shown) == len({to_local_date(one.starts).month for one in shown})
 
 
 def test_a_certificate_is_counted_from_presence_and_follows_a_correction(world):
@@ -171,7 +173,7 @@ def test_a_certificate_is_counted_from_presence_and_follows_a_correction(world):
     assert [(one.times, one.minutes) for one in (hers, his)] == [(2, 240), (1, 120)]
     assert rolls.certify(person=world.wang, **course.how(6, by=card(world.wang))) == [hers]
     course.roll([world.li], order=2)
-    assert proofs.minutes_today(hers) == 120
+    assert proofs.recount_certificate_minutes(hers) == 120
 
 
 def test_hopes_stay_once_people_were_counted_and_verify_sees_a_roll_changed(db):
@@ -181,7 +183,7 @@ def test_hopes_stay_once_people_were_counted_and_verify_sees_a_roll_changed(db):
     with pytest.raises(Refusal, match="事先的打算不能再改"):
         planning.describe(words=Words("手机课", hoped=2), leader=None, **course.how(4, by=SYSTEM))
     Presence.objects.filter(person=world.li).delete()
-    assert [one.what for one in checks.findings()] == ["第 1 场的点名册和台账里的人数不一致"]
+    assert [one.what for one in checks.run_integrity_checks()] == ["第 1 场的点名册和台账里的人数不一致"]
 
 
 def test_a_stall_outside_its_festivals_hours_needs_the_room_and_its_changes_reach_the_leader(world):

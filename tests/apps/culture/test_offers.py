@@ -50,7 +50,7 @@ class Outing:
         return [SignUp.objects.filter(code=code).earliest("pk").state for code in self.codes[1:]]
 
     def tasks(self, when: str) -> list[str]:
-        return [task.text for task in owed.waiting(self.world.worker, now=moment(when), only="culture.offer")]
+        return [task.text for task in owed.list_open_tasks(self.world.worker, now=moment(when), only="culture.offer")]
 
 
 def test_her_time_begins_when_she_is_rung_and_skips_the_weekend(world):
@@ -117,7 +117,7 @@ def test_empty_kept_places_go_to_those_who_wait_on_the_last_working_day(world):
     assert outing.states("2027-03-12 12:00") == ["offered", "offered"]
     assert Activity.objects.get().kept == 1
     signing.sign_up(party=[world.wang], kept=True, **outing.at("2027-03-12 13:00"))
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_a_place_kept_at_the_last_moment_stays_for_whom_it_is_meant(world):
@@ -152,7 +152,7 @@ def test_signing_up_ends_earlier_when_the_first_date_is_brought_forward(course, 
     assert Activity.objects.get().closes_at == moment(closes)
     tick(moment(closes))
     assert SignUp.objects.get().state == "in"
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_a_worker_changes_the_end_of_signing_up_until_the_list_is_closed(world, course):

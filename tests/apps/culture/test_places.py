@@ -11,7 +11,7 @@ from mulin.apps.culture.queries import lists
 from mulin.core.gate import SYSTEM
 from mulin.core.notifications.models import Notification
 from mulin.core.people import merging, personal_data
-from mulin.core.people.guests import Guest
+from mulin.core.people.guests import GuestDetails
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
@@ -32,7 +32,7 @@ def people(world):
 
 
 def found():
-    return [one.what for one in checks.findings()]
+    return [one.what for one in checks.run_integrity_checks()]
 
 
 def test_27_want_20_places_and_the_tick_draws_them_overnight(world, people):
@@ -130,7 +130,7 @@ def test_twice_on_a_list_and_a_party_too_large_are_refused(world, people):
         ([world.li, world.li], "李志强已经在名单上"),
         ([world.li, "小 宝"], "已经有一位小宝"),
         ([world.li, "王桂芳"], "王桂芳已经在名单上"),
-        ([world.li, Guest("王桂芳")], "已经有一位王桂芳"),
+        ([world.li, GuestDetails("王桂芳")], "已经有一位王桂芳"),
         (people[:4], "一共 4 位，这里只有 3 个位子"),
     ):
         with pytest.raises(Refusal, match=why):
@@ -163,8 +163,8 @@ def test_an_erased_or_merged_winner_frees_her_place_and_the_list_still_checks(wo
     course.sign(*people[:6])
     first, second, third = (one.person for one in course.draw().standing("in"))
     waiting = course.standing("waiting")
-    personal_data.find("activities").erase(first, SYSTEM, at(2, 9))
-    merging.carry_over(merging.Merging(second, third, SYSTEM, at(2, 10)))
+    personal_data.find_personal_data_store("activities").erase(first, SYSTEM, at(2, 9))
+    merging.apply_merge_rules(merging.MergeContext(second, third, SYSTEM, at(2, 10)))
     places.advance(now=at(2, 10))
     assert course.standing("offered") == waiting[:2]
     assert not SignUp.objects.filter(person__in=[first, third]).exists()

@@ -6,9 +6,16 @@ from io import BytesIO
 
 import pytest
 
-from mulin.apps.culture.rules.recordings import Broken, Tracks, blank_metadata, byte_range, container, tracks
+from mulin.apps.culture.rules.recordings import (
+    Broken,
+    Mp4Codecs,
+    blank_mp4_metadata,
+    detect_container_format,
+    parse_range_header,
+    read_mp4_codecs,
+)
 
-NO_TRACKS = Tracks(frozenset(), frozenset())
+NO_TRACKS = Mp4Codecs(frozenset(), frozenset())
 HUGE = (1).to_bytes(4) + b"moov" + (2**56 + 16).to_bytes(8)
 
 
@@ -39,24 +46,26 @@ def test_the_container_is_read_from_the_first_bytes() -> None:
             *(b"", b"\xff", b"\xff\xd8\xff", b"\xfe\xfb", b"%PDF-1.7", b"RIFF1234WEBP", b"12345678WAVE"),
         ],
     }
-    assert {kind: [head for head in some if container(head) == kind] for kind, some in heads.items()} == heads
+    assert {
+        kind: [head for head in some if detect_container_format(head) == kind] for kind, some in heads.items()
+    } == heads
 
 
 def test_the_codecs_of_film_and_sound_are_told_apart() -> None:
     index = box(b"moov", track(b"vide", b"avc1"), track(b"soun", b"mp4a"), track(b"text", b"tx3g"))
-    found = tracks(BytesIO(box(b"ftyp") + index + box(b"mdat", bytes(100))))
-    assert found == Tracks(frozenset({b"avc1"}), frozenset({b"mp4a"}))
+    found = read_mp4_codecs(BytesIO(box(b"ftyp") + index + box(b"mdat", bytes(100))))
+    assert found == Mp4Codecs(frozenset({b"avc1"}), frozenset({b"mp4a"}))
 
 
 def test_a_box_may_have_a_wide_size_or_run_to_the_end() -> None:
     inner = track(b"vide", b"hvc1")
     for data in (wide_box(b"mdat", bytes(9)) + wide_box(b"moov", inner), bytes(4) + b"moov" + inner):
-        assert tracks(BytesIO(data)).film == {b"hvc1"}
+        assert read_mp4_codecs(BytesIO(data)).film == {b"hvc1"}
 
 
 def test_an_empty_index_spare_bytes_and_seven_levels_are_whole() -> None:
     for data in (box(b"moov"), box(b"moov") + b"1234567", nested(7)):
-        assert tracks(BytesIO(data)) == NO_TRACKS
+        assert read_mp4_codecs(BytesIO(data)) == NO_TRACKS
 
 
 @pytest.mark.parametrize(
@@ -66,20 +75,20 @@ def test_an_empty_index_spare_bytes_and_seven_levels_are_whole() -> None:
 )
 def test_boxes_that_do_not_add_up_are_broken(data: bytes) -> None:
     with pytest.raises(Broken):
-        tracks(BytesIO(data))
+        read_mp4_codecs(BytesIO(data))
 
 
 def test_metadata_is_overwritten_and_nothing_else_moves() -> None:
     long, film = 2 * 2**20 + 5, box(b"mdat", b"film")
     file = BytesIO(box(b"uuid", b"x" * long) + box(b"moov", box(b"udta", b"here")) + wide_box(b"meta", b"me") + film)
-    blank_metadata(file)
+    blank_mp4_metadata(file)
     blank = box(b"free", bytes(long)) + box(b"moov", box(b"free", bytes(4))) + wide_box(b"free", bytes(2)) + film
     assert (file.getvalue() == blank) is True  # a failure shall not print two megabytes
 
 
 def test_metadata_that_runs_to_the_end_keeps_its_length() -> None:
     file = BytesIO(bytes(4) + b"udtahere")
-    blank_metadata(file)
+    blank_mp4_metadata(file)
     assert file.getvalue() == bytes(4) + b"free" + bytes(4)
 
 
@@ -100,4 +109,4 @@ def test_a_range_includes_its_last_byte_and_ends_with_the_file() -> None:
         "bytes=0-1,5-6": None,
         "lines=1-2": None,
     }
-    assert {header: byte_range(100, header) for header in asked} == asked
+    assert {header: parse_range_header(100, header) for header in asked} == asked

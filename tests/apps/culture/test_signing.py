@@ -12,7 +12,7 @@ from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.apps.culture.queries import activities, lists
 from mulin.apps.timebank.models import Help
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.records.days import seal_until
+from mulin.core.records.days import record_missing_daily_checksums
 from tests.apps.culture.classes import NAMES, card
 from tests.apps.culture.fixed_dates import NOW, add_room, announce, due_days, on, when
 from tests.browsers import signed_in
@@ -34,7 +34,7 @@ def sign(activity: Activity, size: int = 1, now: str = NOW, **more: bool) -> str
 
 
 def advance(activity: Activity, now: str) -> Activity:
-    seal_until(day(now[:10]), now=moment(now))
+    record_missing_daily_checksums(day(now[:10]), now=moment(now))
     places.advance(now=moment(now))
     return Activity.objects.get(pk=activity.pk)
 

@@ -25,15 +25,15 @@ def test_a_festival_sums_its_parts_for_its_page_and_the_newspaper(world: World) 
         (record(stall, "2027-03-12 09:00", 45, came=5), 1),
     ):
         Presence.objects.bulk_create(Presence(occasion=one, name="某", helped=n < helpers) for n in range(3))
-    spent = money.Sum("food", 35_50, day("2027-03-01"), incoming=False)
+    spent = money.MoneyLineInput("food", 35_50, day("2027-03-01"), incoming=False)
     for activity in (festival, stall):
         planning.book(sums=[spent], **on(activity))
     file = activities.read(festival.number, SYSTEM, moment("2027-03-12 00:00"))
     assert file.outcome == activities.Outcome(held=2, cancelled=1, came=12, shifts=3, minutes=225)
     assert (len(file.past), len(file.coming), file.open) == (3, 1, True)
     assert not activities.read(festival.number, SYSTEM, moment("2027-03-12 09:45")).open
-    span = news.Span("BG/GH/", moment(NOW), moment("2027-03-12 09:00"))
-    (piece,) = (one for one in news.gather(span) if one.number == festival.number)
+    span = news.NewsPeriod("BG/GH/", moment(NOW), moment("2027-03-12 09:00"))
+    (piece,) = (one for one in news.collect_stories(span) if one.number == festival.number)
     assert piece.title == "睦邻节：办了2场，到场12人次"
     for words in ("原来希望来40人次", "邻居来帮忙3人次，一共3小时45分钟", "一共花了71元"):
         assert words in "".join(piece.text)
@@ -42,7 +42,7 @@ def test_a_festival_sums_its_parts_for_its_page_and_the_newspaper(world: World) 
 def test_the_newspaper_invites_to_what_begins_within_45_days(world: World) -> None:
     for starts in ("2027-03-02 12:00", "2027-03-02 12:01", "2027-04-16 11:59", "2027-04-16 12:00"):
         announce(world, starts, kind="lecture", words=Words(starts))
-    pieces = news.gather(news.Span("BG/GH/", moment(NOW), moment("2027-03-02 12:00")))
+    pieces = news.collect_stories(news.NewsPeriod("BG/GH/", moment(NOW), moment("2027-03-02 12:00")))
     invited = sorted(one.title for one in pieces if one.key.startswith("coming:"))
     assert invited == ["请您来：2027-03-02 12:01", "请您来：2027-04-16 11:59"]
 
@@ -81,7 +81,7 @@ def test_figures_count_both_their_days_and_only_dates_to_which_somebody_came(wor
 
     def ask(path: str) -> list[int | None]:
         return [
-            figures.named(name).ask(path, day("2027-03-01"), day("2027-03-31"))
+            figures.find_quotable_figure(name).ask(path, day("2027-03-01"), day("2027-03-31"))
             for name in ("occasions", "came", "learners")
         ]
 
@@ -94,7 +94,7 @@ def test_who_counts_as_having_got_a_place(world: World) -> None:
     for state, lost in [*((state, False) for state in SignUp.State.values), ("gone", True)]:
         SignUp.objects.all().delete()
         SignUp.objects.create(activity=course, name="某", state=state, lost=lost, signed_at=moment(NOW))
-        (case,) = distances._places(definitions.Span(day("2027-03-01"), day("2027-03-31")))
+        (case,) = distances._places(definitions.MonthRange(day("2027-03-01"), day("2027-03-31")))
         counted[f"{state} after losing" if lost else state] = case.good
     assert counted == {
         "entered": None,
@@ -157,10 +157,10 @@ def test_lists_show_each_activity_once_by_its_next_date(world: World) -> None:
 def test_names_go_five_years_after_the_last_date_and_the_sums_stay(world: World) -> None:
     course, kept = (
         announce(world, "2027-03-10 09:00", "2028-03-10 09:00", leader=world.li),
-        retention.find("culture.names"),
+        retention.find_retention_category("culture.names"),
     )
     rolls.take(order=1, came=[world.wang, "路过的人"], **on(course, "2027-03-10 12:00"))
     times = ("2033-03-10 11:00", "2033-03-10 11:01", "2033-03-10 11:02")
-    assert [retention.step(kept, now=moment(now)) for now in times] == [0, 1, 0]
+    assert [retention.delete_expired_batch(kept, now=moment(now)) for now in times] == [0, 1, 0]
     assert list(Presence.objects.values_list("person", "name")) == [(None, "")] * 2
     assert course.occasions.values_list("came", "activity__leader").get(order=1) == (2, None)

@@ -65,15 +65,15 @@ def begin(procedure: str = "council", *, items: int = 2, members: int = 6) -> Ev
     people = [add_person(name=name, place=town.gh, **how) for name in NAMES[:members]]
     kind = "" if procedure else "talk"
     named = {"procedure": procedure, "kind": kind, "title": "停车怎么停"}
-    row = actions.open_meeting(place=town.gh, convenor=town.committee, **named, **how)
+    row = actions.create_meeting(place=town.gh, convenor=town.committee, **named, **how)
     number = row.thread.number
     for order in range(1, items + 1):
-        actions.add_item(number=number, title=f"第{order}件事", **how)
-        actions.send_material(number=number, order=order, text="两种报价", **how)
+        actions.add_agenda_item(number=number, title=f"第{order}件事", **how)
+        actions.publish_item_material(number=number, order=order, text="两种报价", **how)
     if procedure == "mediation":
-        actions.note_consent(number=number, given=True, **how)
-    actions.call(number=number, starts_at=start, room="二楼", **how)
+        actions.record_mediation_consent(number=number, given=True, **how)
+    actions.call_meeting(number=number, starts_at=start, room="二楼", **how)
     if procedure == "council":
-        actions.enlist(number=number, lines=[actions.Entitled("member", one) for one in people], **how)
-    actions.post_notice(number=number, posted_at=then, where="东门", **how)
+        actions.add_to_roll(number=number, lines=[actions.NewRollLine("member", one) for one in people], **how)
+    actions.record_notice_posted(number=number, posted_at=then, where="东门", **how)
     return Evening(town, number, start, people, signed_in("gh-colleague", "secretary", town.gh))

@@ -14,13 +14,13 @@ from mulin.core.records.checks import Finding
 
 
 def told(who: Person | Group, word: str = "") -> list[str]:
-    hers = {"person": who} if isinstance(who, Person) else {"number": direct.to_unit(who, "").number}
+    hers = {"person": who} if isinstance(who, Person) else {"number": direct.build_unit_addressee(who, "").number}
     return list(Notification.objects.filter(text__contains=word, **hers).order_by("pk").values_list("text", flat=True))
 
 
 def tasks(viewer: Viewer) -> dict[str, owed.Task]:
-    return {task.kind.name: task for task in owed.waiting(viewer, now=timezone.now())}
+    return {task.kind.name: task for task in owed.list_open_tasks(viewer, now=timezone.now())}
 
 
 def findings() -> list[Finding]:
-    return list(checks.findings())
+    return list(checks.run_integrity_checks())

@@ -9,8 +9,8 @@ from uuid import UUID
 
 from mulin.apps.deliberation.rules import counting, room
 from mulin.apps.deliberation.rules.state import Motion, Room
-from mulin.core.meetings.rules import Count, Item, Meeting, Phase, Procedure, Seat, Share
-from mulin.core.records.writing import Line
+from mulin.core.meetings.rules import AgendaItemState, ChannelCount, MeetingPhase, MeetingState, Procedure, Seat, Share
+from mulin.core.records.writing import EntryData
 
 OPENED = datetime(2026, 11, 24, 11, 0, tzinfo=UTC)  # seven in the evening in Shanghai
 COUNCIL = Procedure(
@@ -34,8 +34,8 @@ def seat(n: int) -> str:
     return str(UUID(int=n))
 
 
-def hand(yes: int, no: int = 0, abstain: int = 0) -> Count:
-    return Count("hand", yes, no, abstain)
+def hand(yes: int, no: int = 0, abstain: int = 0) -> ChannelCount:
+    return ChannelCount("hand", yes, no, abstain)
 
 
 class Rules:
@@ -43,14 +43,14 @@ class Rules:
 
     def __init__(self, members: int = 6, entitled: int = 6, procedure: Procedure | None = COUNCIL, **more: Any) -> None:
         seats = {seat(n): Seat("member", "", OPENED - timedelta(minutes=5)) for n in range(1, members + 1)}
-        self.meeting = Meeting(
-            Phase.OPEN,
+        self.meeting = MeetingState(
+            MeetingPhase.OPEN,
             "council",
             "停车",
             "BG/GH/",
             starts_at=OPENED,
             opened_at=OPENED,
-            items={1: Item("停车", purpose="decide"), 2: Item("路灯", purpose="decide")},
+            items={1: AgendaItemState("停车", purpose="decide"), 2: AgendaItemState("路灯", purpose="decide")},
             seats=seats,
             procedure=procedure,
             entitled=entitled,
@@ -64,7 +64,7 @@ class Rules:
         name = act or f"act-{self.said}"
         moment = OPENED + timedelta(minutes=at)
         payload = {"act": name, "at": moment.isoformat(), **fact}
-        line = Line(verb, "login:x", "", moment + timedelta(minutes=late), payload)
+        line = EntryData(verb, "login:x", "", moment + timedelta(minutes=late), payload)
         self.room = room.step(self.room, self.meeting, line)
         return name
 
@@ -92,7 +92,7 @@ class Rules:
         self.say("debate_closed", at, motion=motion)
         return motion
 
-    def count(self, motion: str, *counts: Count, at: float = 10, **wrong: Any) -> Motion:
+    def count(self, motion: str, *counts: ChannelCount, at: float = 10, **wrong: Any) -> Motion:
         moment = OPENED + timedelta(minutes=at)
         item = self.room.motions[motion].item
         fact = counting.written(counting.vote(self.meeting, item, moment, counts)) | wrong

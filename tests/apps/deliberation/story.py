@@ -9,14 +9,14 @@ from uuid import UUID
 from mulin.apps.deliberation import actions
 from mulin.apps.voice.actions import matters
 from mulin.core.gate import SYSTEM, Grant, Viewer
-from mulin.core.groups.actions import appoint
+from mulin.core.groups.actions import appoint_to_office
 from mulin.core.groups.models import Group
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.actions.inviting import Entitled
-from mulin.core.meetings.rules import Count
+from mulin.core.meetings.actions.inviting import NewRollLine
+from mulin.core.meetings.rules import ChannelCount
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 FOR = "消防车进不来，出了事谁也担不起。"
 AGAINST = "先要有地方停，再来划线，不然只是把车赶到马路上去。"
@@ -54,10 +54,10 @@ def begin(*, place: Place, committee: Group, unit: Group, start: datetime) -> St
 
 def _call(story: Story, kind: str, title: str, start: datetime, **more: object) -> str:
     by, early = story.keeper, start - timedelta(days=9)
-    number = meetings.open_meeting(
+    number = meetings.create_meeting(
         procedure=kind, title=title, place=story.place, convenor=story.committee, by=by, now=early
     ).thread.number
-    meetings.call(
+    meetings.call_meeting(
         number=number,
         starts_at=start,
         room="二楼会议室",
@@ -73,18 +73,18 @@ def talk(story: Story, speaker: Person) -> str:
     """Somebody says it at a talk; it becomes a matter."""
     by, start = story.keeper, story.start - timedelta(days=20)
     story.talk = number = _call(story, "talk", "停车恳谈会", start)
-    meetings.add_item(number=number, title="车怎么停", by=by, now=start - timedelta(days=8))
-    meetings.post_notice(
+    meetings.add_agenda_item(number=number, title="车怎么停", by=by, now=start - timedelta(days=8))
+    meetings.record_notice_posted(
         number=number, posted_at=start - timedelta(days=8), where="公开栏", by=by, now=start - timedelta(days=8)
     )
-    seat = meetings.sign_in(number=number, person=speaker, by=by, now=start).uuid
-    meetings.open_session(number=number, by=by, now=start)
+    seat = meetings.sign_in_attendee(number=number, person=speaker, by=by, now=start).uuid
+    meetings.open_meeting_sitting(number=number, by=by, now=start)
     said = actions.note(
         number=number, words="救护车开不进来", item=1, seat=seat, by=by, now=start + timedelta(minutes=4)
     )
     end = start + timedelta(hours=1)
-    meetings.dispose(number=number, order=1, text="请议事会定。", by=by, now=end)
-    meetings.close(number=number, summary="", by=by, now=end)
+    meetings.record_item_result(number=number, order=1, text="请议事会定。", by=by, now=end)
+    meetings.close_meeting(number=number, summary="", by=by, now=end)
     story.matter = said.number
     worker = Viewer(
         ref="login:worker", grants=tuple(Grant(verb, story.place.path) for verb in ("matter.open", "voice.read"))
@@ -106,34 +106,36 @@ def council(story: Story) -> str:
     by, start = story.keeper, story.start
     before = start - timedelta(days=8)
     story.council = number = _call(story, "council", "桂花新村的车怎么停", start)
-    head = appoint(
+    head = appoint_to_office(
         group=story.committee,
         title="主任",
         holder_name="沈主任",
-        starts_on=local_day(start) - timedelta(days=300),
+        starts_on=to_local_date(start) - timedelta(days=300),
         by=SYSTEM,
         now=before,
     )
-    meetings.add_item(number=number, title="消防通道上的车", about=story.matter, purpose="decide", by=by, now=before)
-    meetings.add_item(number=number, title="晚上外来的车", purpose="hear", by=by, now=before)
-    meetings.add_item(number=number, title="指路的牌子", purpose="decide", by=by, now=before)
+    meetings.add_agenda_item(
+        number=number, title="消防通道上的车", about=story.matter, purpose="decide", by=by, now=before
+    )
+    meetings.add_agenda_item(number=number, title="晚上外来的车", purpose="hear", by=by, now=before)
+    meetings.add_agenda_item(number=number, title="指路的牌子", purpose="decide", by=by, now=before)
     text = "十月里数了七个晚上，通道上每晚停着十一到十九辆车。"
-    meetings.send_material(number=number, order=1, text=text, by=by, now=before)
-    meetings.send_material(number=number, order=3, text="现在没有牌子。", by=by, now=before)
-    lines = [Entitled("member", name=f"邻居{n:02}") for n in range(1, PEOPLE + 1)]
-    listed = meetings.enlist(number=number, lines=lines, by=by, now=before)
-    meetings.invite(number=number, office=head, by=by, now=before)
-    asked = meetings.invite(number=number, unit=story.unit, by=by, now=before)
+    meetings.publish_item_material(number=number, order=1, text=text, by=by, now=before)
+    meetings.publish_item_material(number=number, order=3, text="现在没有牌子。", by=by, now=before)
+    lines = [NewRollLine("member", name=f"邻居{n:02}") for n in range(1, PEOPLE + 1)]
+    listed = meetings.add_to_roll(number=number, lines=lines, by=by, now=before)
+    meetings.invite_to_meeting(number=number, office=head, by=by, now=before)
+    asked = meetings.invite_to_meeting(number=number, unit=story.unit, by=by, now=before)
     meetings.answer_invitation(
         number=number, invited=asked.uuid, answer="declines", words="那天要值班，意见写在材料里。", by=by, now=before
     )
-    meetings.post_notice(number=number, posted_at=before, where="公开栏", by=by, now=before)
+    meetings.record_notice_posted(number=number, posted_at=before, where="公开栏", by=by, now=before)
     early = start - timedelta(minutes=5)
     for line in listed[:-2]:
-        story.seats.append(meetings.sign_in(number=number, listed=line.uuid, by=by, now=early).uuid)
-    chair = meetings.sign_in(number=number, office=head, by=by, now=early).uuid
-    meetings.take_chair(number=number, seat=chair, by=by, now=early)
-    meetings.open_session(number=number, by=by, now=start)
+        story.seats.append(meetings.sign_in_attendee(number=number, listed=line.uuid, by=by, now=early).uuid)
+    chair = meetings.sign_in_attendee(number=number, office=head, by=by, now=early).uuid
+    meetings.record_meeting_chair(number=number, seat=chair, by=by, now=early)
+    meetings.open_meeting_sitting(number=number, by=by, now=start)
     return number
 
 
@@ -148,8 +150,10 @@ def debate(story: Story) -> None:
         actions.speak(number=number, item=1, seat=seats[n], side=side, gist=gist, seconds=90, by=by, now=at(2 + n))
     story.resolution = _vote(story, 1, MOTION, at(10), "照动议办。")
     story.waiting = _vote(story, 3, "北门立一块牌子，写明消防通道。", at(30), "照动议办。")
-    meetings.dispose(number=number, order=2, text="没有议完，下次接着议。", postponed=True, by=by, now=at(50))
-    meetings.close(number=number, summary="", by=by, now=at(60))
+    meetings.record_item_result(
+        number=number, order=2, text="没有议完，下次接着议。", postponed=True, by=by, now=at(50)
+    )
+    meetings.close_meeting(number=number, summary="", by=by, now=at(60))
 
 
 def _vote(story: Story, item: int, text: str, at: datetime, said: str) -> str:
@@ -158,8 +162,10 @@ def _vote(story: Story, item: int, text: str, at: datetime, said: str) -> str:
     motion = actions.move(number=number, item=item, text=text, mover=first, by=by, now=at).uuid
     actions.second(number=number, motion=motion, seat=second, by=by, now=at)
     actions.close_debate(number=number, motion=motion, by=by, now=at + timedelta(minutes=8))
-    actions.count(number=number, motion=motion, counts=[Count("hand", 7, 2, 1)], by=by, now=at + timedelta(minutes=9))
-    meetings.dispose(number=number, order=item, text=said, by=by, now=at + timedelta(minutes=10))
+    actions.count(
+        number=number, motion=motion, counts=[ChannelCount("hand", 7, 2, 1)], by=by, now=at + timedelta(minutes=9)
+    )
+    meetings.record_item_result(number=number, order=item, text=said, by=by, now=at + timedelta(minutes=10))
     return actions.resolve(
         number=number, motion=motion, matters=[story.matter], by=by, now=at + timedelta(minutes=10)
     ).thread.number
@@ -177,6 +183,6 @@ def owe(story: Story, due: date) -> None:
 
 def hang(story: Story, now: datetime) -> None:
     """The second resolution gets a duty without a matter, and is posted."""
-    due = local_day(now) + timedelta(days=40)
+    due = to_local_date(now) + timedelta(days=40)
     actions.set_duty(number=story.waiting, owner=story.unit, what="立牌子", due=due, by=story.keeper, now=now)
     actions.post(number=story.waiting, where="北门", by=story.keeper, now=now)

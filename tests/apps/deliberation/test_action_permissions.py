@@ -11,10 +11,10 @@ from mulin.apps.deliberation.actions import series
 from mulin.apps.deliberation.actions.paper_votes import PaperVote
 from mulin.apps.deliberation.models import Duty, Series
 from mulin.apps.voice.actions import intake
-from mulin.core.access.actions.cards import resident_login
+from mulin.core.access.actions.cards import get_or_create_resident_login
 from mulin.core.gate import Viewer
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.rules import Count
+from mulin.core.meetings.rules import ChannelCount
 from tests.actions.scene import Scene, who_may
 from tests.apps.collective.village import Village
 
@@ -24,19 +24,19 @@ NOT_THE_MOVER = "meeting.call but not mover"
 
 def open_session(s: Scene, procedure: str, about: str = "") -> tuple[str, list[UUID]]:
     """A meeting nine days later that has begun, and its three seats."""
-    row = meetings.open_meeting(
+    row = meetings.create_meeting(
         procedure=procedure, title="停车", place=s.world.gh, convenor=s.world.committee, **s.system
     )
     how, people = {"number": row.thread.number, **s.system}, (s.world.wang, s.world.li, s.person(f"代表{procedure}"))
-    meetings.add_item(title="北门装道闸", about=about, **how)
-    meetings.call(starts_at=s.now + timedelta(days=9), room="二楼", **how)
-    meetings.send_material(order=1, text="两种报价", **how)
+    meetings.add_agenda_item(title="北门装道闸", about=about, **how)
+    meetings.call_meeting(starts_at=s.now + timedelta(days=9), room="二楼", **how)
+    meetings.publish_item_material(order=1, text="两种报价", **how)
     if procedure == "council":
-        meetings.enlist(lines=[meetings.Entitled("member", one) for one in people], **how)
-    meetings.post_notice(posted_at=s.now, where="东门", **how)
+        meetings.add_to_roll(lines=[meetings.NewRollLine("member", one) for one in people], **how)
+    meetings.record_notice_posted(posted_at=s.now, where="东门", **how)
     how["now"] = s.wait(days=9)
-    seats = [meetings.sign_in(person=one, **how).uuid for one in people]
-    meetings.open_session(**how)
+    seats = [meetings.sign_in_attendee(person=one, **how).uuid for one in people]
+    meetings.open_meeting_sitting(**how)
     s.party("attendee", s.world.li)
     return row.thread.number, seats
 
@@ -92,11 +92,11 @@ def test_in_the_room(s: Scene) -> None:
     do(actions.close_debate, motion=motion)
     do(actions.reopen, motion=motion)
     actions.close_debate(number=number, motion=motion, **s.system)
-    s.party("mover", Viewer(ref=f"login:{resident_login(s.world.wang, now=s.now).uuid}"))
+    s.party("mover", Viewer(ref=f"login:{get_or_create_resident_login(s.world.wang, now=s.now).uuid}"))
     s.party("named", s.colleague)
-    do(actions.count, motion=motion, counts=[Count("hand", 3, 0, 0)])
-    do(actions.correct_count, motion=motion, counts=[Count("hand", 2, 1, 0)], reason="数错了")
-    meetings.stand_aside(number=number, seat=seats[0], order=1, **s.system)
+    do(actions.count, motion=motion, counts=[ChannelCount("hand", 3, 0, 0)])
+    do(actions.correct_count, motion=motion, counts=[ChannelCount("hand", 2, 1, 0)], reason="数错了")
+    meetings.record_attendee_recusal(number=number, seat=seats[0], order=1, **s.system)
     do(
         actions.list_options,
         item=1,
@@ -128,10 +128,10 @@ def test_a_resolution(s: Scene) -> None:
     resolutions = []
     for _second in range(2):
         motion = put_to_the_vote(s, meeting, seats)
-        actions.count(number=meeting, motion=motion, counts=[Count("hand", 3, 0, 0)], **s.system)
+        actions.count(number=meeting, motion=motion, counts=[ChannelCount("hand", 3, 0, 0)], **s.system)
         resolutions.append(s.do(actions.resolve, number=meeting, motion=motion, by=s.secretary).thread.number)
-    meetings.dispose(number=meeting, order=1, text="通过", **s.system)
-    meetings.close(number=meeting, **s.system)
+    meetings.record_item_result(number=meeting, order=1, text="通过", **s.system)
+    meetings.close_meeting(number=meeting, **s.system)
     s.party("owner", s.world.unit)
     s.party("objector", s.world.wang)
 
@@ -159,4 +159,9 @@ def test_a_vote_from_paper(s: Scene) -> None:
     number = village.sit(village.write("Z02"), ago=0)["number"]
     roll = list(village.books.group.meetings.get().roll.values_list("uuid", flat=True))
     s.wait(days=1)
-    s.do(actions.record_vote, number=number, vote=PaperVote(1, roll, *roll[:2], Count("hand", 3, 0, 0)), by=s.secretary)
+    s.do(
+        actions.record_vote,
+        number=number,
+        vote=PaperVote(1, roll, *roll[:2], ChannelCount("hand", 3, 0, 0)),
+        by=s.secretary,
+    )

@@ -69,17 +69,17 @@ def test_minutes_are_corrected_posted_objected_to_and_confirmed(story: Story, ke
         assert word in public
     assert "邻居01" not in public
     assert Client().get(f"/meetings/{story.council}/paper/minutes.pdf").content[:5] == b"%PDF-"
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_resolution_hangs_only_when_every_opinion_of_the_hearing_is_answered(story: Story, keeper: Client) -> None:
     now, by = timezone.now(), story.keeper
-    number = meetings.open_meeting(
+    number = meetings.create_meeting(
         kind="hearing", title="停车听证", place=story.place, by=SYSTEM, now=now
     ).thread.number
-    meetings.add_item(number=number, title="停车", about=story.matter, by=SYSTEM, now=now)
-    meetings.call(number=number, starts_at=now - timedelta(hours=1), room="二楼", by=SYSTEM, now=now)
-    seat = meetings.sign_in(number=number, name="老周", by=SYSTEM, now=now).uuid
+    meetings.add_agenda_item(number=number, title="停车", about=story.matter, by=SYSTEM, now=now)
+    meetings.call_meeting(number=number, starts_at=now - timedelta(hours=1), room="二楼", by=SYSTEM, now=now)
+    seat = meetings.sign_in_attendee(number=number, name="老周", by=SYSTEM, now=now).uuid
     for text in ("留两个车位给救护车", "晚上也要能停"):
         actions.give(number=number, item=1, seat=seat, side="ask", text=text, by=by, now=now)
     desk = f"/desk/resolutions/{story.waiting}/"
@@ -102,7 +102,7 @@ def test_a_resolution_hangs_only_when_every_opinion_of_the_hearing_is_answered(s
     assert keeper.post(f"{desk}post/", {"where": "公开栏", "photo": wall}).status_code == 302
     assert "贴在墙上的决议" in body(f"/resolutions/{story.waiting}/")
     assert "?do=force" not in body(desk, keeper), "its days are not over"
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.mark.parametrize(

@@ -19,7 +19,7 @@ from mulin.core.gate import Grant, Viewer
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.models import Attendance
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests import world
 from tests.apps.deliberation.story import Story
@@ -45,10 +45,10 @@ def deliver(story: Story, by: Viewer) -> None:
 
 def appraisal(story: Story) -> dict[str, Any]:
     how: dict[str, Any] = {"by": story.keeper, "now": timezone.now()}
-    how["number"] = meetings.open_meeting(kind="appraisal", title="评议", place=story.place, **how).thread.number
-    meetings.add_item(title="车位线", about=story.matter, purpose="evaluate", **how)
-    meetings.call(starts_at=how["now"], room="二楼", **how)
-    seat = meetings.sign_in(person=Person.objects.get(name="王桂芳"), **how).uuid
+    how["number"] = meetings.create_meeting(kind="appraisal", title="评议", place=story.place, **how).thread.number
+    meetings.add_agenda_item(title="车位线", about=story.matter, purpose="evaluate", **how)
+    meetings.call_meeting(starts_at=how["now"], room="二楼", **how)
+    seat = meetings.sign_in_attendee(person=Person.objects.get(name="王桂芳"), **how).uuid
     return {"number": how["number"], "now": how["now"], "item": 1, "seat": seat, **SOLVED}
 
 
@@ -66,7 +66,7 @@ def test_who_wrote_accepted_does_not_enter_the_judgement(story: Story) -> None:
     judging.judge(voice=story.matter, how="phone", by=staff("callback"), now=now, **(SOLVED | {"solved": False}))
     assert "已提级办理的事项" in signed_in("unit-gh-property", None, story.place).get("/unit/").content.decode()
     answering.accept(number=story.matter, by=staff("gh-worker"), now=now)
-    answering.promise(number=story.matter, what="重划", due=local_day(now), by=staff("gh-colleague"), now=now)
+    answering.promise(number=story.matter, what="重划", due=to_local_date(now), by=staff("gh-colleague"), now=now)
     deliver(story, staff("gh-colleague"))
     with pytest.raises(Refusal, match="是您替单位记的"):
         judging.judge(voice=story.matter, how="phone", by=staff("gh-worker"), now=now, **SOLVED)
@@ -106,7 +106,10 @@ def test_nor_from_a_seat_taken_by_name_or_for_the_unit(story: Story) -> None:
     deliver(story, staff("gh-worker"))
     judgement, duty = appraisal(story), Duty.objects.filter(number=story.matter).earliest("pk")
     how = {"number": judgement["number"], "by": story.keeper, "now": judgement["now"]}
-    for seat in (meetings.sign_in(name="白小雨", **how), meetings.sign_in(name="老范", unit=duty.owner, **how)):
+    for seat in (
+        meetings.sign_in_attendee(name="白小雨", **how),
+        meetings.sign_in_attendee(name="老范", unit=duty.owner, **how),
+    ):
         with pytest.raises(Refusal, match="不参加评议"):
             actions.appraise(by=story.keeper, duty=duty.uuid, **judgement | {"seat": seat.uuid})
 

@@ -9,7 +9,7 @@ import pytest
 
 from mulin.apps.deliberation.rules import counting, ticking
 from mulin.apps.deliberation.rules.state import Motion, Vote
-from mulin.core.meetings.rules import Count
+from mulin.core.meetings.rules import ChannelCount
 from mulin.core.refusals import Refusal
 from tests.apps.deliberation.rooms import COUNCIL, OPENED, Rules, hand
 
@@ -49,7 +49,7 @@ def test_two_thirds_are_counted_without_those_who_stand_aside():
 
 
 def test_sheets_given_out_and_hands_together_are_no_more_than_those_with_a_vote():
-    meeting, paper = with_one_aside().meeting, Count("paper", 1, 1, 0, issued=4)
+    meeting, paper = with_one_aside().meeting, ChannelCount("paper", 1, 1, 0, issued=4)
     made = counting.vote(meeting, 1, OPENED, (hand(3), paper))
     assert (made.passed, counting.missing(made)) == (True, 2)
     with pytest.raises(Refusal, match="一共 8 人，多于有表决权的 7 人"):
@@ -76,7 +76,7 @@ def test_a_vote_is_questioned_when_a_late_note_turns_its_result():
 
 
 def test_a_count_keeps_its_areas_in_its_entry():
-    counts = (Count("paper", 5, 4, 3, 2, 15, area=600_00, area_yes=300_01), hand(1))
+    counts = (ChannelCount("paper", 5, 4, 3, 2, 15, area=600_00, area_yes=300_01), hand(1))
     assert counting.channels(map(counting.plain, counts)) == counts
 
 

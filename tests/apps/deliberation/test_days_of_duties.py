@@ -15,7 +15,7 @@ from mulin.apps.deliberation.models import Duty, Resolution
 from mulin.apps.voice.actions import answering, judging
 from mulin.apps.voice.models import Commitment
 from mulin.core.gate import Viewer
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.deliberation.followed import findings, told
 from tests.apps.deliberation.story import Story
@@ -30,7 +30,10 @@ def how(story: Story) -> dict[str, Any]:
 
 
 def test_no_duty_falls_due_before_the_posting_ends(story: Story, how: dict[str, Any]) -> None:
-    passed, today = local_day(Resolution.objects.get(thread__number=story.waiting).passed_at), local_day(how["now"])
+    passed, today = (
+        to_local_date(Resolution.objects.get(thread__number=story.waiting).passed_at),
+        to_local_date(how["now"]),
+    )
     with pytest.raises(Refusal, match="公示最早到"):
         actions.set_duty(owner=story.unit, what="立牌子", due=passed + timedelta(days=1), **how)
     actions.set_duty(owner=story.unit, what="立牌子", due=today + timedelta(days=1), **how)
@@ -45,7 +48,7 @@ def test_no_duty_falls_due_before_the_posting_ends(story: Story, how: dict[str, 
 
 
 def test_a_day_that_passed_before_it_was_in_force_is_put_off_in_public(story: Story, how: dict[str, Any]) -> None:
-    today = local_day(how["now"])
+    today = to_local_date(how["now"])
     for what, days in (("补漆", 20), ("立牌子", 90)):
         actions.set_duty(owner=story.unit, what=what, matter=story.matter, due=today + timedelta(days=days), **how)
     until = actions.post(where="北门", **how).posted_until

@@ -25,12 +25,12 @@ def town():
 @pytest.fixture
 def sitting(town):
     held = Sitting(town.gh, "assembly", "resident", 2)
-    meetings.classify(order=1, subject="everyday", **held.how)
+    meetings.classify_agenda_item(order=1, subject="everyday", **held.how)
     return held.open()
 
 
 def due(town, kind, days=0):
-    return [task.due for task in owed.waiting(town.secretary, now=later(days=days)) if task.kind.name == kind]
+    return [task.due for task in owed.list_open_tasks(town.secretary, now=later(days=days)) if task.kind.name == kind]
 
 
 def on(days):
@@ -38,7 +38,7 @@ def on(days):
 
 
 def test_a_wanted_meeting_gets_its_day_within_a_week(town):
-    meetings.open_meeting(title="晾衣架", place=town.gh, procedure="council", by=SYSTEM, now=NOW)
+    meetings.create_meeting(title="晾衣架", place=town.gh, procedure="council", by=SYSTEM, now=NOW)
     assert due(town, "meetings.call") == [date(2026, 12, 1)]
 
 

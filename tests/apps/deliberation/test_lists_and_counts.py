@@ -15,11 +15,11 @@ from mulin.apps.deliberation.models import Motion, Resolution, Speech
 from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.actions.inviting import Entitled
+from mulin.core.meetings.actions.inviting import NewRollLine
 from mulin.core.meetings.models import AgendaItem, Attendance, Listed
-from mulin.core.meetings.rules import Count
+from mulin.core.meetings.rules import ChannelCount
 from mulin.core.people.actions import add_person
-from mulin.core.people.actions.moving import mark_left
+from mulin.core.people.actions.moving import record_departure
 from tests.apps.deliberation import evenings
 from tests.apps.deliberation.evenings import Evening
 from tests.apps.deliberation.followed import findings, tasks, told
@@ -136,13 +136,13 @@ def test_a_motion_of_a_sitting_that_broke_off_is_open_again(evening: Evening, *,
     evening.sends("break")
     assert (Motion.objects.get().state, Speech.objects.get().state) == ("moved", "waived")
     how: dict[str, Any] = {"number": evening.number, "by": SYSTEM, "now": timezone.now() + timedelta(days=10)}
-    meetings.call(starts_at=how["now"], room="二楼", **how)
-    meetings.post_notice(posted_at=timezone.now(), where="东门", **how)
+    meetings.call_meeting(starts_at=how["now"], room="二楼", **how)
+    meetings.record_notice_posted(posted_at=timezone.now(), where="东门", **how)
     for person in evening.people:
-        meetings.sign_in(person=person, **how)
-    meetings.open_session(**how)
+        meetings.sign_in_attendee(person=person, **how)
+    meetings.open_meeting_sitting(**how)
     actions.close_debate(motion=motion, **how)
-    assert actions.count(motion=motion, counts=[Count("hand", 2, 4, 0)], **how).state == "failed"
+    assert actions.count(motion=motion, counts=[ChannelCount("hand", 2, 4, 0)], **how).state == "failed"
     assert not findings()
 
 
@@ -169,10 +169,10 @@ def test_namesakes_on_the_list_are_told_apart_by_their_doors(evening: Evening) -
 
     town = evening.town
     other = add_person(name="王桂芳", place=town.li.place, by=SYSTEM, now=timezone.now())
-    lines = [Entitled("member", one) for one in (town.wang, other)]
-    meetings.enlist(number=evening.number, lines=lines, by=SYSTEM, now=timezone.now())
+    lines = [NewRollLine("member", one) for one in (town.wang, other)]
+    meetings.add_to_roll(number=evening.number, lines=lines, by=SYSTEM, now=timezone.now())
     doors = [town.wang.place.title, town.li.place.title]
     assert buttons() == doors
     assert [one["note"].partition(" ")[2] for one in evening.sends("come", who="王桂芳")["choices"]] == doors
-    mark_left(person=other, by=SYSTEM, now=timezone.now())
+    record_departure(person=other, by=SYSTEM, now=timezone.now())
     assert buttons() == [doors[0], "登记上已经不在这里住了"]

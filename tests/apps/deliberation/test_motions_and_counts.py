@@ -6,7 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from mulin.apps.deliberation.rules import counting
-from mulin.core.meetings.rules import Count, Phase, Share
+from mulin.core.meetings.rules import ChannelCount, MeetingPhase, Share
 from mulin.core.refusals import Refusal
 from tests.apps.deliberation.rooms import COUNCIL, OPENED, Rules, hand, seat
 
@@ -134,10 +134,10 @@ def test_who_took_a_ballot_raises_no_hand() -> None:
     rules = Rules()
     motion = rules.ready()
     with refused("领了票的和举手的一共 7 人"):
-        rules.count(motion, hand(3), Count("secret", 2, 0, 0, issued=4))
+        rules.count(motion, hand(3), ChannelCount("secret", 2, 0, 0, issued=4))
     with refused("收回 3 张，只发出 2 张"):
-        rules.count(motion, hand(3), Count("secret", 3, 0, 0, issued=2))
-    assert rules.count(motion, hand(2), Count("secret", 2, 1, 0, 1, issued=4)).state == "passed"
+        rules.count(motion, hand(3), ChannelCount("secret", 3, 0, 0, issued=2))
+    assert rules.count(motion, hand(2), ChannelCount("secret", 2, 1, 0, 1, issued=4)).state == "passed"
 
 
 def test_a_late_leaving_makes_a_vote_questioned_until_it_is_taken_again() -> None:
@@ -188,13 +188,13 @@ def test_an_item_that_may_not_be_voted_takes_no_motion() -> None:
 def test_after_the_end_only_notes_of_before_it_come_in() -> None:
     rules = Rules()
     ends = OPENED + timedelta(minutes=60)
-    rules.meeting = replace(rules.meeting, phase=Phase.HELD, closed_at=ends)
+    rules.meeting = replace(rules.meeting, phase=MeetingPhase.HELD, closed_at=ends)
     rules.say("remark_noted", 59, late=10, item=1, seat=seat(1), voice="GH-2026-000001-0", text="")
     with refused("没有开着"):
         rules.say("remark_noted", 61, late=10, item=1, seat=seat(1), voice="GH-2026-000002-0", text="")
     with refused("没有开着"):
         rules.move(1, "装道闸", at=59)
-    rules.meeting = replace(rules.meeting, phase=Phase.MINUTES)
+    rules.meeting = replace(rules.meeting, phase=MeetingPhase.MINUTES)
     with refused("没有开着"):
         rules.say("remark_noted", 59, late=10, item=1, seat=seat(1), voice="GH-2026-000003-0", text="")
 
@@ -227,8 +227,8 @@ def test_nobody_counts_twice_and_the_verdict_is_what_the_figures_say(
     for n in range(1, min(aside, present) + 1):
         rules.seats(n, conflicts=frozenset({1}))
     counted = present - min(aside, present)
-    hands = Count("hand", *votes[:3])
-    secret = Count("secret", *votes[3:], issued=sum(votes[3:]) + unreturned)
+    hands = ChannelCount("hand", *votes[:3])
+    secret = ChannelCount("secret", *votes[3:], issued=sum(votes[3:]) + unreturned)
     people = sum(votes) + unreturned
     enough = counted * quorum.out_of >= quorum.of * (present + absent) + (1 if quorum.strictly else 0)
     try:

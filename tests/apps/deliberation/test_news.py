@@ -7,13 +7,13 @@ from datetime import timedelta
 from django.utils import timezone
 
 from mulin.apps.deliberation import news
-from mulin.core.news import Span
+from mulin.core.news import NewsPeriod
 from tests.apps.deliberation.story import Story
 
 
 def test_a_meeting_is_told_with_what_came_of_it(story: Story) -> None:
     now = timezone.now()
-    pieces = [piece for piece in news.pieces(Span("BG/", now - timedelta(days=60), now)) if piece.key != "coming"]
+    pieces = [piece for piece in news.pieces(NewsPeriod("BG/", now - timedelta(days=60), now)) if piece.key != "coming"]
     assert len(pieces) == 2
     council = max(pieces, key=lambda piece: piece.weight)
     text = "".join(council.text)
@@ -25,4 +25,6 @@ def test_a_meeting_is_told_with_what_came_of_it(story: Story) -> None:
 
 def test_only_what_lies_in_the_span_is_told(story: Story) -> None:
     now = timezone.now()
-    assert not [piece for piece in news.pieces(Span("BG/", now - timedelta(days=1), now)) if piece.key != "coming"]
+    assert not [
+        piece for piece in news.pieces(NewsPeriod("BG/", now - timedelta(days=1), now)) if piece.key != "coming"
+    ]

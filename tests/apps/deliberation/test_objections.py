@@ -13,16 +13,16 @@ from django.utils import timezone
 
 from mulin.apps.deliberation import actions
 from mulin.apps.deliberation.models import Resolution, ResolutionObjection
-from mulin.core.gate import PASSER_BY, SYSTEM, Viewer
+from mulin.core.gate import ANONYMOUS, SYSTEM, Viewer
 from mulin.core.groups.models import Group
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.actions.calling import want
-from mulin.core.meetings.actions.conditions import classify
+from mulin.core.meetings.actions.calling import request_meeting
+from mulin.core.meetings.actions.conditions import classify_agenda_item
 from mulin.core.meetings.models import Meeting
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.records import checks
-from mulin.core.records.day_corrections import correct_days
+from mulin.core.records.day_corrections import correct_record_dates
 from mulin.core.refusals import Refusal
 from tests.apps.deliberation.followed import findings, tasks, told
 from tests.apps.deliberation.story import Story, hang
@@ -67,7 +67,7 @@ def test_one_that_is_upheld_sends_the_item_back(story: Story, how: dict[str, Any
     actions.answer_objections(orders=[1], upheld=True, reason="漏了一幢", **how)
     assert Resolution.objects.get(thread__number=story.waiting).state == "revoked"
     again = Meeting.objects.get(state="wanted", agenda__title="指路的牌子").thread.number
-    meetings.call(starts_at=how["now"] + timedelta(days=9), room="三楼", **(how | {"number": again}))
+    meetings.call_meeting(starts_at=how["now"] + timedelta(days=9), room="三楼", **(how | {"number": again}))
     assert told(li, "三楼")
     assert not findings()
 
@@ -95,23 +95,23 @@ def test_nobody_answers_her_own_objection(story: Story, how: dict[str, Any]) -> 
             orders=[1], upheld=True, reason="对", **(how | {"by": replace(story.keeper, person=li)})
         )
     with pytest.raises(Http404):
-        actions.object_to(text="替人提", channel="counter", **(how | {"by": PASSER_BY}))
+        actions.object_to(text="替人提", channel="counter", **(how | {"by": ANONYMOUS}))
 
 
 def test_erasure_takes_her_words_and_leaves_the_answer(how: dict[str, Any]) -> None:
     li = Person.objects.get(name="李志强")
     actions.object_to(text="挡我家窗", channel="counter", person=li, **how)
     actions.answer_objections(orders=[1], upheld=False, reason="立在墙边", **how)
-    personal_data.find("deliberation").erase(li, SYSTEM, how["now"])
+    personal_data.find_personal_data_store("deliberation").erase(li, SYSTEM, how["now"])
     assert list(ResolutionObjection.objects.values_list("person", "text__text", "reason")) == [(None, "", "立在墙边")]
     assert not findings()
 
 
 def test_an_assemblys_revoked_resolution_shows_on_its_matter_and_returns_to_an_assembly(story: Story) -> None:
     now = timezone.now()
-    want(number=story.matter, title="车位", place_path=story.place.path, now=now)
+    request_meeting(number=story.matter, title="车位", place_path=story.place.path, now=now)
     sitting = Sitting(story.place, "assembly", "resident", 3, start=now, about=story.matter)
-    classify(order=1, subject="everyday", **sitting.how)
+    classify_agenda_item(order=1, subject="everyday", **sitting.how)
     number = sitting.open().resolve()
     sitting.close()
     how: dict[str, Any] = sitting.how | {"number": number}
@@ -133,7 +133,9 @@ def test_the_posting_period_follows_a_corrected_day_of_posting(story: Story) -> 
     row = Resolution.objects.get(thread__number=story.waiting)
     until = row.posted_until
     for days in (4, 2):
-        correct_days(row=row, days={"resolution_posted_0": now + days * day}, by=story.keeper, now=now + 6 * day)
+        correct_record_dates(
+            row=row, days={"resolution_posted_0": now + days * day}, by=story.keeper, now=now + 6 * day
+        )
         row.refresh_from_db()
         assert row.posted_until == until + (days - 1) * day
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())

@@ -15,8 +15,8 @@ from mulin.apps.deliberation.paper import after, before, room
 from mulin.apps.deliberation.paper.frame import frame
 from mulin.apps.deliberation.paper.minutes import minutes
 from mulin.apps.deliberation.queries.meeting import Answered, record, shown
-from mulin.core.gate import PASSER_BY, SYSTEM
-from mulin.core.meetings.actions import open_meeting
+from mulin.core.gate import ANONYMOUS, SYSTEM
+from mulin.core.meetings.actions import create_meeting
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Place
 from tests.apps.deliberation.story import AGAINST, FOR, MOTION, PEOPLE, Story
@@ -95,7 +95,7 @@ def test_the_list_asks_the_same_few_questions(story: Story) -> None:
     asked = []
     for first, last in ((0, 5), (5, 25)):
         for index in range(first, last):
-            open_meeting(kind="talk", title=f"恳谈{index:02}", place=story.place, by=SYSTEM, now=timezone.now())
+            create_meeting(kind="talk", title=f"恳谈{index:02}", place=story.place, by=SYSTEM, now=timezone.now())
         body("/meetings/")  # fills the caches that all pages share
         with no_query_per_row() as queries:
             text = body("/meetings/")
@@ -129,7 +129,7 @@ def test_papers_of_the_room_are_for_those_who_keep_it(story: Story) -> None:
 
 
 def test_the_longest_texts_still_go_onto_paper(story: Story) -> None:
-    page = shown(record(Meeting.objects.get(thread__number=story.council)), PASSER_BY, now=timezone.now())
+    page = shown(record(Meeting.objects.get(thread__number=story.council)), ANONYMOUS, now=timezone.now())
     topic, words = page.topics[0], "字" * 4000
     item = replace(topic.item, disposition=words, material=words * 5)
     said = [Answered("for", words, "partly", "部分采纳", words)]

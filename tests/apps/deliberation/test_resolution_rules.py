@@ -7,7 +7,7 @@ from datetime import UTC, date, datetime
 import pytest
 
 from mulin.apps.deliberation.rules import resolution
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 
 
@@ -16,7 +16,7 @@ def wall(text):
 
 
 def step(state, verb, at="11-25T10:00", **fact):
-    return resolution.step(state, Line(verb, "login:x", "", wall(at), fact))
+    return resolution.step(state, EntryData(verb, "login:x", "", wall(at), fact))
 
 
 def with_duty(due="2026-12-01", budget=0, passed_at="11-24T19:30"):

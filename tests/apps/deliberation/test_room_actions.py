@@ -18,7 +18,7 @@ from mulin.core.meetings.models import Attendance
 from mulin.core.people import personal_data
 from mulin.core.records import checks, entry_text
 from mulin.core.records.models import Entry, Sealed
-from mulin.core.records.writing import lines_of
+from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 from tests import world
 from tests.world import NOON
@@ -44,21 +44,21 @@ def keeper(town):
 @pytest.fixture
 def talk(town, keeper):
     """A talk that is open, with two who signed in."""
-    row = meetings.open_meeting(
+    row = meetings.create_meeting(
         kind="talk", title="停车恳谈", place=town.gh, convenor=town.committee, by=keeper, now=NOON
     )
     number = row.thread.number
-    meetings.add_item(number=number, title="停车怎么停", by=keeper, now=NOON)
-    meetings.call(number=number, starts_at=START, room="二楼", by=keeper, now=NOON)
+    meetings.add_agenda_item(number=number, title="停车怎么停", by=keeper, now=NOON)
+    meetings.call_meeting(number=number, starts_at=START, room="二楼", by=keeper, now=NOON)
     return number
 
 
 def sits(number, keeper, person):
-    return meetings.sign_in(number=number, person=person, by=keeper, now=at(-5)).uuid
+    return meetings.sign_in_attendee(number=number, person=person, by=keeper, now=at(-5)).uuid
 
 
 def nothing_found():
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_speech_is_sealed_and_its_gist_can_be_forgotten(town, keeper, talk):
@@ -78,11 +78,11 @@ def test_a_speech_is_sealed_and_its_gist_can_be_forgotten(town, keeper, talk):
     assert (said.pk, said.state, said.seconds, said.gist.text) == (waits.pk, "spoken", 95, "三轮车没有地方停")
     assert "三轮车" not in "".join(Entry.objects.values_list("payload", flat=True))
     nothing_found()
-    told = [entry_text.tell("meeting", line)[0] for line in lines_of(said.meeting.thread)]
+    told = [entry_text.describe_entry("meeting", line)[0] for line in load_thread_entries(said.meeting.thread)]
     assert told[-2:] == ["一人举手要发言", "一人发言"]
-    copy = [row.text for part in personal_data.everything(town.wang) for row in part.rows]
+    copy = [row.text for part in personal_data.collect_personal_data(town.wang) for row in part.rows]
     assert "三轮车没有地方停" in copy
-    for part in personal_data.every():
+    for part in personal_data.list_personal_data_stores():
         if part.name in {"deliberation", "meetings"}:
             part.erase(town.wang, SYSTEM, at(90))
     said.refresh_from_db()
@@ -110,7 +110,7 @@ def test_a_remark_is_a_voice_of_who_said_it(town, keeper, talk):
     assert (voice.thread.number, voice.channel, voice.heard_at) == (remark.number, "talk", at(8))
     assert (voice.speaker, voice.words.text, voice.state) == (town.wang, "北门晚上没有灯", "waiting")
     assert (remark.text, remark.seat_id) == (voice.words, Attendance.objects.get(uuid=wang).pk), "said once, kept once"
-    guest = meetings.sign_in(number=talk, name="路过的人", by=keeper, now=at(9))
+    guest = meetings.sign_in_attendee(number=talk, name="路过的人", by=keeper, now=at(9))
     actions.note(number=talk, words="我也说一句", seat=guest.uuid, by=keeper, now=at(10))
     assert Voice.objects.latest("pk").speaker_name == "路过的人"
     actions.note(number=talk, words="不知道谁说的", by=keeper, now=at(11))
@@ -127,10 +127,10 @@ def test_a_remark_on_the_item_of_a_matter_joins_that_matter(town, keeper, talk):
         number=first, title="北门的灯", description="没有灯", category="shared", klass="ordinary", by=town.worker,
         now=at(60),
     )  # fmt: skip
-    second = meetings.open_meeting(kind="talk", title="再谈", place=town.gh, by=keeper, now=at(90)).thread.number
-    meetings.add_item(number=second, title="北门的灯", about=first, by=keeper, now=at(90))
-    meetings.call(number=second, starts_at=at(100), room="二楼", by=keeper, now=at(90))
-    li = meetings.sign_in(number=second, person=town.li, by=keeper, now=at(100)).uuid
+    second = meetings.create_meeting(kind="talk", title="再谈", place=town.gh, by=keeper, now=at(90)).thread.number
+    meetings.add_agenda_item(number=second, title="北门的灯", about=first, by=keeper, now=at(90))
+    meetings.call_meeting(number=second, starts_at=at(100), room="二楼", by=keeper, now=at(90))
+    li = meetings.sign_in_attendee(number=second, person=town.li, by=keeper, now=at(100)).uuid
     remark = actions.note(number=second, words="我家门口也没有", item=1, seat=li, by=keeper, now=at(101))
     voice = Voice.objects.get(thread__number=remark.number)
     assert (voice.state, voice.thread.continues_in) == ("linked", first)
@@ -168,7 +168,7 @@ def test_the_nightly_check_sees_what_was_changed(town, keeper, talk, tamper):
     actions.note(number=talk, words="灯坏了", by=keeper, now=at(2))
     nothing_found()
     tamper()
-    assert [found.where for found in checks.findings()] == [talk]
+    assert [found.where for found in checks.run_integrity_checks()] == [talk]
 
 
 def test_the_next_of_the_three_meetings_takes_up_what_came_of_this_one(town, keeper, talk):

@@ -8,7 +8,7 @@ import pytest
 from django.utils import timezone
 
 from mulin.apps.deliberation.models import Appraisal, Duty
-from mulin.core.events import MatterDelivered, publish
+from mulin.core.events import MatterDelivered, publish_event
 from mulin.core.meetings import actions as meetings
 from mulin.core.places.models import Place
 from tests.apps.deliberation.story import Story
@@ -20,13 +20,13 @@ pytestmark = pytest.mark.django_db
 def test_whoever_spoke_judges_what_was_done(story: Story) -> None:
     now, how = timezone.now(), {"by": story.keeper}
     then, start = now - timedelta(days=5), now - timedelta(hours=1)
-    publish(MatterDelivered(story.matter, then))
-    number = meetings.open_meeting(
+    publish_event(MatterDelivered(story.matter, then))
+    number = meetings.create_meeting(
         procedure="appraisal", title="停车评议", place=story.place, convenor=story.committee, now=then, **how
     ).thread.number
-    meetings.add_item(number=number, title="车位线", about=story.matter, purpose="evaluate", now=then, **how)
-    meetings.call(number=number, starts_at=start, room="二楼", now=then, **how)
-    meetings.post_notice(number=number, posted_at=then, where="公开栏", now=then, **how)
+    meetings.add_agenda_item(number=number, title="车位线", about=story.matter, purpose="evaluate", now=then, **how)
+    meetings.call_meeting(number=number, starts_at=start, room="二楼", now=then, **how)
+    meetings.record_notice_posted(number=number, posted_at=then, where="公开栏", now=then, **how)
     keeper = signed_in("gh-colleague", "secretary", Place.objects.get(path="BG/GH/"))
     room = f"/desk/meetings/{number}/room/"
     for what, sent in (("come", {"who": "王桂芳"}), ("open", {})):

@@ -11,7 +11,7 @@ from django.utils import timezone
 from PIL import Image
 
 from mulin.apps.deliberation.models import Motion
-from mulin.core.access.actions import issue_card
+from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings.models import Attendance, Listed, Meeting
 from mulin.core.records import checks
@@ -43,7 +43,7 @@ def opened() -> Evening:
 
 def test_a_member_who_shows_her_card_to_the_camera_is_counted_as_one():
     evening = begin()
-    card = issue_card(evening.people[0], by=SYSTEM, now=timezone.now())
+    card = issue_neighbour_card(evening.people[0], by=SYSTEM, now=timezone.now())
     evening.does("card", photo=photographed(f"https://mulin.example/in/card/?t={card.token}"))
     seat = Attendance.objects.get()
     assert (seat.person, seat.capacity) == (evening.people[0], "member")
@@ -97,7 +97,7 @@ def test_an_amendment_is_voted_first_and_who_stands_aside_does_not_vote():
     main.refresh_from_db()
     assert main.state == "passed"
     assert main.counts.aggregate(yes=Sum("yes"), invalid=Sum("invalid")) == {"yes": 3, "invalid": 1}
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_meeting_without_a_procedure_is_kept_in_the_same_room():
@@ -113,4 +113,4 @@ def test_a_meeting_without_a_procedure_is_kept_in_the_same_room():
     page = evening.keeper.get(f"/desk/meetings/{evening.number}/").content.decode()
     assert "会后办理" in page
     assert "接下来" not in page
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []

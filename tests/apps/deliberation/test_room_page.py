@@ -11,7 +11,7 @@ from django.utils import timezone
 
 from mulin.apps.deliberation.models import Motion, Opinion, Remark, Speech
 from mulin.apps.deliberation.rules.arrivals import on, read
-from mulin.core.access.actions import issue_card
+from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.records import checks
@@ -49,7 +49,7 @@ def test_an_evening_with_plain_forms():
     evening.does("end", summary="装道闸")
     assert [one.state for one in Meeting.objects.order_by("pk")] == ["held", "wanted"]
     assert "会开完了" in evening.page()
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def moved(evening) -> str:
@@ -95,10 +95,10 @@ def test_one_of_several_is_chosen_and_who_is_not_registered_comes_by_name():
 
 def test_a_card_that_is_read_or_typed_signs_her_in():
     evening, now = begin("talk", items=1), timezone.now()
-    card = issue_card(evening.town.wang, by=SYSTEM, now=now)
+    card = issue_neighbour_card(evening.town.wang, by=SYSTEM, now=now)
     evening.does("come", who=f"https://mulin.example/in/card/?t={card.token}")
     assert "已经签到" in evening.does("come", who=card.card.number.lower())
-    issue_card(evening.town.wang, by=SYSTEM, now=now)
+    issue_neighbour_card(evening.town.wang, by=SYSTEM, now=now)
     assert "停用" in evening.does("come", who=card.card.number)
     assert Attendance.objects.get().person == evening.town.wang
 
@@ -117,7 +117,7 @@ def test_the_paper_sheet_is_typed_back_in_one_go():
     page = evening.does("sheet", sheet=f"范建平\n3幢20 {came:%H:%M}")
     assert "签到了 1 位" in page
     assert f">3幢20 {came:%H:%M}</textarea>" in page, "only what is left has to be put right"
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_sheet_is_read_as_people_write():

@@ -20,12 +20,12 @@ from mulin.core.access.viewers import SLIPS
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.models import AgendaItem, Meeting
-from mulin.core.meetings.queries import state
+from mulin.core.meetings.queries import load_meeting_state
 from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
 from mulin.core.records import owed
-from mulin.core.records.day_corrections import correct_days
-from mulin.core.records.days import end_of, local_day
+from mulin.core.records.day_corrections import correct_record_dates
+from mulin.core.records.days import end_of_day, to_local_date
 from tests import world
 from tests.apps.deliberation.followed import findings, tasks, told
 from tests.apps.deliberation.story import Story, hang
@@ -64,17 +64,17 @@ def test_an_item_without_a_number_comes_back_and_another_day_asks_again(story: S
     now, unit = timezone.now(), signed_in("unit-gh-property", None, story.place)
     how: dict[str, Any] = {"number": tasks(story.keeper)["meetings.call"].key, "by": story.keeper, "now": now}
     assert AgendaItem.objects.get(meeting__thread__number=how["number"]).title == "晚上外来的车"
-    meetings.call(starts_at=now + timedelta(days=9), room="三楼", **how)
-    meetings.invite(unit=story.unit, **how)
+    meetings.call_meeting(starts_at=now + timedelta(days=9), room="三楼", **how)
+    meetings.invite_to_meeting(unit=story.unit, **how)
     url = tasks(story.keeper)["meetings.invitation"].url
     assert unit.post(url, {"answer": "comes"}).status_code == 302
     assert "参加会议" in unit.get("/unit/").content.decode()
     assert "meetings.invitation" not in tasks(story.keeper)
-    meetings.call(starts_at=now + timedelta(days=10), room="三楼", **how)
+    meetings.call_meeting(starts_at=now + timedelta(days=10), room="三楼", **how)
     assert "答复会议邀请" in unit.get("/unit/").content.decode()
     assert "再回个话" in Notification.objects.get(about=how["number"], done_at=None).text
-    assert tasks(story.keeper)["meetings.hold"].due == local_day(now) + timedelta(days=10)
-    meetings.cancel(reason="台风", **how)
+    assert tasks(story.keeper)["meetings.hold"].due == to_local_date(now) + timedelta(days=10)
+    meetings.cancel_meeting(reason="台风", **how)
     assert "台风" in Notification.objects.get(about=how["number"], done_at=None).text
     assert AgendaItem.objects.get(meeting__state="wanted").title == "晚上外来的车"
     assert not findings()
@@ -82,12 +82,12 @@ def test_an_item_without_a_number_comes_back_and_another_day_asks_again(story: S
 
 def test_minutes_and_posting_ask_for_the_next_step(story: Story) -> None:
     def waiting(number: str) -> list[tuple[str, object]]:
-        return [(one.kind.name, one.due) for one in owed.waiting(story.keeper, now=now) if one.key == number]
+        return [(one.kind.name, one.due) for one in owed.list_open_tasks(story.keeper, now=now) if one.key == number]
 
     now, meeting = timezone.now(), Meeting.objects.get(thread__number=story.council)
-    assert waiting(story.council) == [("meetings.minutes", state(meeting).minutes_by)]
+    assert waiting(story.council) == [("meetings.minutes", load_meeting_state(meeting).minutes_by)]
     meetings.post_minutes(number=story.council, text="纪要", by=story.keeper, now=now)
-    assert waiting(story.council) == [("meetings.confirm", local_day(now) + timedelta(days=7))]
+    assert waiting(story.council) == [("meetings.confirm", to_local_date(now) + timedelta(days=7))]
     meetings.confirm_minutes(number=story.council, version=1, signed=story.seats[:2], by=story.keeper, now=now)
     assert not waiting(story.council)
     assert waiting(story.waiting)[0][0] == "resolutions.post"
@@ -99,7 +99,7 @@ def test_minutes_and_posting_ask_for_the_next_step(story: Story) -> None:
 def test_an_opinion_waits_for_its_answer_and_she_hears_it(story: Story) -> None:
     li = Person.objects.get(name="李志强")
     how: dict[str, Any] = {"number": story.council, "by": story.keeper, "now": timezone.now()}
-    seat = meetings.sign_in(person=li, at=story.start, **how).uuid
+    seat = meetings.sign_in_attendee(person=li, at=story.start, **how).uuid
     given = actions.give(item=3, seat=seat, side="against", text="字太小", at=story.start, **how)
     assert "meetings.opinions" in tasks(story.keeper)
     actions.answer(opinion=given.uuid, answer="adopted", reason="字放大一倍", **how)
@@ -119,7 +119,7 @@ def test_a_revoked_resolution_leaves_no_promise_behind(story: Story) -> None:
 
 def test_a_duty_whose_matter_ended_meanwhile_stands_alone(story: Story) -> None:
     now, unit = timezone.now(), Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
-    due = local_day(now) + timedelta(days=40)
+    due = to_local_date(now) + timedelta(days=40)
     actions.set_duty(
         number=story.waiting, owner=story.unit, what="补漆", matter=story.matter, due=due, by=SYSTEM, now=now
     )
@@ -133,7 +133,7 @@ def test_a_duty_whose_matter_ended_meanwhile_stands_alone(story: Story) -> None:
         now=now,
     )
     actions.put_in_force(number=story.waiting, by=story.keeper, now=now + timedelta(days=20))
-    assert any("补漆" in task.text for task in owed.waiting(unit, now=now))
+    assert any("补漆" in task.text for task in owed.list_open_tasks(unit, now=now))
     assert not findings()
 
 
@@ -146,13 +146,13 @@ def test_her_slip_shows_the_call_and_the_posting(story: Story, client: Client) -
     session[SLIPS] = [story.matter]
     session.save()
     how: dict[str, Any] = {"number": tasks(story.keeper)["meetings.call"].key, "by": SYSTEM, "now": timezone.now()}
-    meetings.call(starts_at=how["now"] + timedelta(days=9), room="三楼东厅", **how)
+    meetings.call_meeting(starts_at=how["now"] + timedelta(days=9), room="三楼东厅", **how)
     assert shown() == []
-    meetings.add_item(title="车位", about=story.matter, **how)
+    meetings.add_agenda_item(title="车位", about=story.matter, **how)
     assert shown() == ["三楼东厅"]
-    meetings.call(starts_at=how["now"] - timedelta(days=1), room="三楼东厅", **how)
+    meetings.call_meeting(starts_at=how["now"] - timedelta(days=1), room="三楼东厅", **how)
     assert shown() == []
-    meetings.cancel(reason="台风", **how)
+    meetings.cancel_meeting(reason="台风", **how)
     hang(story, how["now"])
     assert shown() == ["正在公示"]
 
@@ -160,20 +160,20 @@ def test_her_slip_shows_the_call_and_the_posting(story: Story, client: Client) -
 def test_notice_and_material_are_asked_for_before_it_is_too_late(story: Story) -> None:
     def days_before() -> int | None:
         task = tasks(story.keeper).get("meetings.prepare")
-        return (local_day(start) - task.due).days if task else None
+        return (to_local_date(start) - task.due).days if task else None
 
     how: dict[str, Any] = {"by": story.keeper, "now": timezone.now()}
     start = how["now"] + timedelta(days=12)
-    how["number"] = meetings.open_meeting(title="晾衣架", place=story.place, procedure="council", **how).thread.number
-    meetings.add_item(title="装在哪里", **how)
-    meetings.call(starts_at=start, room="三楼", **how)
+    how["number"] = meetings.create_meeting(title="晾衣架", place=story.place, procedure="council", **how).thread.number
+    meetings.add_agenda_item(title="装在哪里", **how)
+    meetings.call_meeting(starts_at=start, room="三楼", **how)
     assert days_before() == 3
-    meetings.post_notice(where="公开栏", posted_at=how["now"], **how)
+    meetings.record_notice_posted(where="公开栏", posted_at=how["now"], **how)
     assert days_before() == 2
-    meetings.send_material(order=1, text="两种报价", **how)
+    meetings.publish_item_material(order=1, text="两种报价", **how)
     assert days_before() is None
     start += timedelta(days=7)
-    meetings.call(starts_at=start, room="三楼", **how)
+    meetings.call_meeting(starts_at=start, room="三楼", **how)
     assert days_before() == 3
     assert not findings()
 
@@ -196,8 +196,8 @@ def test_a_corrected_day_of_posting_replaces_the_last_day_that_people_were_given
     hang(story, now)
     row = Resolution.objects.get(state="posted")
     first = set(Notification.objects.filter(about=story.waiting, done_at=None).values_list("number", "stale_at"))
-    assert {stale_at for _number, stale_at in first} == {end_of(row.posted_until)}
-    correct_days(row=row, days={"resolution_posted_0": now - timedelta(days=1)}, by=story.keeper, now=now)
+    assert {stale_at for _number, stale_at in first} == {end_of_day(row.posted_until)}
+    correct_record_dates(row=row, days={"resolution_posted_0": now - timedelta(days=1)}, by=story.keeper, now=now)
     last = row.posted_until - timedelta(days=1)
     waiting = Notification.objects.filter(about=story.waiting, done_at=None)
     assert sorted(one.number for one in waiting) == sorted(number for number, _stale_at in first)

@@ -12,7 +12,7 @@ from mulin.apps.deliberation.queries.meeting import record
 from mulin.apps.deliberation.queries.minutes import draft
 from mulin.apps.deliberation.rules.ticking import read_slip
 from mulin.core import priorities
-from mulin.core.gate import PASSER_BY
+from mulin.core.gate import ANONYMOUS
 from mulin.core.meetings.models import Meeting
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
@@ -58,15 +58,19 @@ def test_from_the_list_to_the_wall(evening: Evening) -> None:
     evening.does("second", item=1, who="2")
     evening.does("vote", item=1)
     evening.does("count", item=1, hand_yes=5)
-    assert priorities.published(evening.number, PASSER_BY) == []
+    assert priorities.list_budget_results(evening.number, ANONYMOUS) == []
     evening.does("result", item=1, text=text)
     assert "已经记了结果" in evening.sends("slips", item=1, text="2")["error"]
     evening.does("end")
     pages = [Client().get(f"/meetings/{evening.number}/{more}").text for more in ("", "paper/result/")]
     for page in (*pages, draft(record(Meeting.objects.get()), now=timezone.now())):
         assert all(part in page for part in ("还差 3,000 元", "再多 2 个勾", "收回 4 张", "作废 1 张", "剩 1,000 元"))
-    assert [row.name for row in priorities.published(evening.number, PASSER_BY)[0].rows] == ["长凳", "坡道", "路灯"]
-    assert list(checks.findings()) == []
+    assert [row.name for row in priorities.list_budget_results(evening.number, ANONYMOUS)[0].rows] == [
+        "长凳",
+        "坡道",
+        "路灯",
+    ]
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_mistakes_at_the_table(evening: Evening) -> None:

@@ -80,4 +80,4 @@ def test_two_devices_send_all_they_hold_at_the_same_moment():
         f"{w} 说 {n}" for w in (0, 1) for n in range(6)
     }
     assert not Speech.objects.exists()
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []

@@ -158,7 +158,7 @@ def test_nobody_else_reads_changes_or_takes_over_an_entry(world: World) -> None:
     thing = entry.things.get().uuid
     for other in (world.colleague, world.stranger, world.callback, world.clerk, world.unit, SYSTEM):
         for purpose in ("read", "list", "search", "print", "export"):
-            assert not gate.visible(DiaryEntry.objects.all(), other, purpose).exists()
+            assert not gate.filter_visible(DiaryEntry.objects.all(), other, purpose).exists()
         assert not queries.load_due(queries.list_open(other), today=date(2026, 3, 9))
     for act in (
         lambda by: entries.write(note=replace(one, text="抢来的"), by=by, now=NOON),
@@ -207,14 +207,14 @@ def test_voices_are_drawn_from_an_entry_and_do_not_point_back(world: World) -> N
     said = " ".join(Entry.objects.values_list("payload", flat=True))
     assert str(entry.uuid) not in said
     assert "债" not in said
-    assert not [one for check in checks.all_checks() for one in check.run() if not isinstance(one, int)]
+    assert not [one for check in checks.list_integrity_checks() for one in check.run() if not isinstance(one, int)]
 
 
 def test_a_voice_of_another_diary_is_found_by_the_check(world: World) -> None:
     entry = entries.write(note=note(world), by=world.worker, now=NOON)
     entries.draw(uuid=entry.uuid, words="灯", place=world.door, person=None, by=world.worker, now=NOON)
     DiaryEntry.objects.update(author=world.colleague.ref)
-    check = next(one for one in checks.all_checks() if one.name == "民情日记")
+    check = next(one for one in checks.list_integrity_checks() if one.name == "民情日记")
     assert ["不是从这本日记里提出来的" in one.what for one in check.run() if not isinstance(one, int)] == [True]
 
 
@@ -232,7 +232,7 @@ def test_who_is_forgotten_is_struck_from_the_diary(world: World) -> None:
     entries.tag(uuid=tagged.uuid, people=[str(world.wang.uuid)], household="", by=world.worker, now=NOON)
     named = entries.write(note=note(world, "听李志强说王桂芳病了", door="3-202"), by=world.worker, now=NOON)
     entries.add(uuid=named.uuid, text="王桂芳出院了", by=world.worker, now=NOON)
-    part = personal_data.find("diary")
+    part = personal_data.find_personal_data_store("diary")
     assert part
     rows = list(part.lines(world.wang))
     assert len(rows) == 2
@@ -251,7 +251,11 @@ def test_a_diary_goes_after_ten_years(world: World) -> None:
     entries.draw(uuid=old.uuid, words="灯", place=world.door, person=None, by=world.worker, now=NOON)
     entries.write(note=note(world, "昨天", heard_at=later(days=3652)), by=world.worker, now=later(days=3653))
     before = Findable.objects.count()
-    gone = {name: went for name, went in retention.run(now=later(days=3653, seconds=1)) if name == "voice.diary"}
+    gone = {
+        name: went
+        for name, went in retention.delete_all_expired(now=later(days=3653, seconds=1))
+        if name == "voice.diary"
+    }
     assert gone == {"voice.diary": 1}
     assert texts(DiaryEntry.objects.all()) == ["昨天"]
     assert not DiaryVoice.objects.exists()
@@ -273,7 +277,7 @@ def test_only_a_handing_over_lets_a_colleague_read_and_only_what_was_there(world
     hand_over(successor=UUID(world.colleague.ref.removeprefix("login:")), by=world.worker, now=later(minutes=1))
     entries.write(note=note(world, "交接后"), by=world.worker, now=later(minutes=2))
     assert texts(queries.entries(world.colleague, author=world.worker.ref)) == ["交接前"]
-    assert not gate.visible(DiaryEntry.objects.all(), world.colleague, "search")
+    assert not gate.filter_visible(DiaryEntry.objects.all(), world.colleague, "search")
     assert not queries.entries(world.clerk, author=world.worker.ref)
     said = Look.objects.get()
     assert (said.subject, said.field, said.viewer) == (world.wang.uuid, "diary", world.colleague.ref)
@@ -308,7 +312,7 @@ def test_no_page_of_anybody_else_holds_a_word_of_it(world: World, name: str, rol
 
 def test_a_note_of_photos_alone_passes_the_check_and_an_empty_one_does_not(world: World) -> None:
     def found() -> list[str]:
-        check = next(one for one in checks.all_checks() if one.name == "民情日记")
+        check = next(one for one in checks.list_integrity_checks() if one.name == "民情日记")
         return [one.what for one in check.run() if not isinstance(one, int)]
 
     entry = entries.write(note=note(world, "", door="", photos=(photo(), photo("red"))), by=world.worker, now=NOON)

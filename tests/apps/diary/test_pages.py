@@ -11,7 +11,7 @@ from django.utils import timezone
 from mulin.apps.diary.actions import entries
 from mulin.apps.diary.actions.entries import Note, Settled
 from mulin.apps.diary.queries import entries as queries
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
 from tests.world import World
 
@@ -21,7 +21,7 @@ MOST = 12
 def fill(world: World, count: int) -> None:
     now = timezone.now()
     for n in range(count):
-        pressed = Settled("watched", whom="物业", due_on=local_day(now) + timedelta(days=n % 7 - 3))
+        pressed = Settled("watched", whom="物业", due_on=to_local_date(now) + timedelta(days=n % 7 - 3))
         at = now - timedelta(hours=n)
         note = Note(
             text=f"灯不亮 {n}",
@@ -29,7 +29,7 @@ def fill(world: World, count: int) -> None:
             door="3-201",
             heard_at=at,
             written_at=at,
-            follow_on=local_day(now) if n % 2 else None,
+            follow_on=to_local_date(now) if n % 2 else None,
             settled=pressed,
         )
         entry = entries.write(note=note, by=world.worker, now=now)

@@ -11,7 +11,7 @@ from PIL import Image
 from mulin.apps.election.actions import boxes, candidates, counting, opening, results, voters
 from mulin.apps.election.models import Seat
 from mulin.apps.election.queries.file import read
-from mulin.core.gate import PASSER_BY, SYSTEM
+from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.groups.models import Group
 from mulin.core.meetings import actions as meetings
 from mulin.core.people.actions import add_person
@@ -62,7 +62,7 @@ class Poll:
 
     @property
     def file(self):
-        return read(self.number, PASSER_BY)
+        return read(self.number, ANONYMOUS)
 
     @property
     def state(self):
@@ -80,8 +80,8 @@ class Poll:
     def representatives(self, listed=41, came=41):
         how = self.how | {"number": self.row.meeting.thread.number}
         names = (f"代表{n:02} 不在册" for n in range(listed))  # any other name is looked up among the residents
-        lines = meetings.enlist(lines=[meetings.Entitled("representative", name=name) for name in names], **how)
-        meetings.sign_in_sheet(lines=[meetings.Coming(listed=line.uuid) for line in lines[:came]], **how)
+        lines = meetings.add_to_roll(lines=[meetings.NewRollLine("representative", name=name) for name in names], **how)
+        meetings.record_sign_in_sheet(lines=[meetings.SignInLine(listed=line.uuid) for line in lines[:came]], **how)
         return self.hang("list", 20)
 
     def register(self, many=12, ground="hukou", hung=20):

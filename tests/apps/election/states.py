@@ -11,7 +11,7 @@ import pytest
 from mulin.apps.election.rules import ballots, fold, preparing, voting
 from mulin.apps.election.rules.state import Pile, State
 from mulin.apps.election.rules.usual import SHIPPED
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 from mulin.engines import tally
 
@@ -29,7 +29,7 @@ def refused(why: str):
 
 
 def step(state: State, verb: str, today: str = DAY, **fact) -> State:
-    return fold.step(state, Line(verb, "system", "", moment(today), fact))
+    return fold.step(state, EntryData(verb, "system", "", moment(today), fact))
 
 
 def opened(code="villagers", members=2, deputies=0, **figures) -> State:

@@ -11,13 +11,13 @@ from mulin.apps.election.models import Custody, Pledge
 from mulin.apps.election.queries import count, public, register
 from mulin.apps.voice.models import Matter
 from mulin.core.gate import SYSTEM
-from mulin.core.groups.actions import appoint
+from mulin.core.groups.actions import appoint_to_office
 from mulin.core.groups.models import Group
 from mulin.core.meetings import actions as meetings
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.records import checks, owed
-from mulin.core.records.day_corrections import correct_days, list_corrections
+from mulin.core.records.day_corrections import correct_record_dates, list_date_corrections
 from tests.apps.election.polls import Poll
 from tests.apps.election.states import DAY, iso, moment, refused
 
@@ -114,7 +114,9 @@ def test_the_next_deadline_is_a_task_from_two_weeks_before(world):
 
     def due(day):
         return [
-            str(task.due) for task in owed.waiting(world.clerk, now=moment(day)) if task.kind.name == "election.next"
+            str(task.due)
+            for task in owed.list_open_tasks(world.clerk, now=moment(day))
+            if task.kind.name == "election.next"
         ]
 
     assert (due("2026-12-25"), due("2026-12-26")) == ([], ["2027-01-09"])
@@ -164,12 +166,12 @@ def test_in_a_meeting_that_has_begun_enough_are_printed_for_a_valid_vote(world):
 def test_only_listed_representatives_count_and_too_few_make_the_vote_void(world):
     poll = Poll(world.committee).representatives(9, 6)
     how = poll.how | {"number": poll.row.meeting.thread.number}
-    (member,) = meetings.enlist(lines=[meetings.Entitled("committee", name="老主任 不在册")], **how)
-    meetings.sign_in(listed=member.uuid, **how)
+    (member,) = meetings.add_to_roll(lines=[meetings.NewRollLine("committee", name="老主任 不在册")], **how)
+    meetings.sign_in_attendee(listed=member.uuid, **how)
     assert poll.file.headcount == (9, 6)
     boxes.begin_count(mixed=False, **poll.seven().print().open(6).how)
     assert poll.state.votes[0].faults == ("too_few",)
-    meetings.sign_in(listed=poll.row.meeting.roll.get(name="代表08 不在册").uuid, **how)
+    meetings.sign_in_attendee(listed=poll.row.meeting.roll.get(name="代表08 不在册").uuid, **how)
     assert poll.print().open(7).state.phase == "counting"
 
 
@@ -181,7 +183,7 @@ def test_the_time_of_a_hand_over_is_corrected_within_the_order_of_hand_overs(tow
 
     def correct(nth, hours):
         days = {f"box_handed_{nth}": town.now - timedelta(hours=hours)}
-        correct_days(row=town.row, days=days, by=town.how["by"], now=town.now)
+        correct_record_dates(row=town.row, days=days, by=town.how["by"], now=town.now)
 
     for nth, hours, words in ((0, 1, "比上一次交接还早"), (1, 6, "比上一次交接还早"), (1, -1, "不能晚于")):
         with refused(words):
@@ -189,12 +191,12 @@ def test_the_time_of_a_hand_over_is_corrected_within_the_order_of_hand_overs(tow
     for nth, hours in ((1, 1), (0, 3), (1, 3)):
         correct(nth, hours)
     assert [town.now - one.at for one in Custody.objects.all()] == [timedelta(hours=3)] * 2
-    assert [one.label for one in list_corrections(town.row)] == [
+    assert [one.label for one in list_date_corrections(town.row)] == [
         "礼堂 交接时间 2",
         "礼堂 交接时间 1",
         "礼堂 交接时间 2",
     ]
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_a_box_has_two_keepers_and_changes_hands_in_order_of_time(town):
@@ -256,7 +258,7 @@ def test_a_void_votes_sheets_are_not_counted_in_the_next(three):
 
 def test_offices_run_five_years_from_the_day_the_result_hangs_and_old_ones_end_the_day_before(three, world):
     old = [
-        appoint(
+        appoint_to_office(
             group=world.committee,
             title="委员",
             holder_name=name,

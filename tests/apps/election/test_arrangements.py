@@ -25,8 +25,8 @@ def test_closing_the_room_names_the_election_warns_its_candidates_and_asks_for_a
     ring(world.li, poll.now)
 
     def tasks() -> list[str]:
-        watching.check(now=poll.now)
-        return [task.text for task in owed.waiting(world.clerk, now=poll.now, only="election.setback")]
+        watching.check_arrangements(now=poll.now)
+        return [task.text for task in owed.list_open_tasks(world.clerk, now=poll.now, only="election.setback")]
 
     assert tasks() == []
     secretary, page = signed_in("gh-colleague", "secretary", world.gh), f"/desk/nearby/facilities/{hall.uuid}/close/"
@@ -50,12 +50,12 @@ def test_unregistered_candidates_of_one_name_each_hear_of_a_change(db: None) -> 
 
     def read_endings() -> list[tuple[str, str]]:
         found = [(name, words[-6:]) for name, words in read_call_list(world.worker, poll.now)]
-        assert len(owed.waiting(world.worker, now=poll.now, only="notifications.unreachable")) == 2
+        assert len(owed.list_open_tasks(world.worker, now=poll.now, only="notifications.unreachable")) == 2
         ring_everybody(poll.now)
         return found
 
     close_facility(facility=hall, by=SYSTEM, now=poll.now)
-    watching.check(now=poll.now)
+    watching.check_arrangements(now=poll.now)
     assert read_endings() == [("马兰", "方再通知您。"), ("马兰（1970 年生）", "方再通知您。")]
     opening.move(starts_at=poll.now + timedelta(days=37), room="社区大食堂", **poll.how)
     assert read_endings() == [("马兰", "社区大食堂。"), ("马兰（1970 年生）", "社区大食堂。")]

@@ -10,14 +10,14 @@ from django.test import Client
 from mulin.apps.election.actions import boxes, contesting, results
 from mulin.apps.election.paper import notices
 from mulin.apps.election.paper.frame import Frame
-from mulin.core.access.actions.cards import resident_login
+from mulin.core.access.actions.cards import get_or_create_resident_login
 from mulin.core.gate import SYSTEM
-from mulin.core.groups.actions import appoint
-from mulin.core.groups.queries import officers
+from mulin.core.groups.actions import appoint_to_office
+from mulin.core.groups.queries import list_office_holders
 from mulin.core.meetings import audience
 from mulin.core.people import personal_data
 from mulin.core.records import checks
-from mulin.core.records.writing import Writer
+from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import Refusal
 from tests.apps.election.polls import FOUR_WIN, Poll
 from tests.browsers import signed_in
@@ -28,14 +28,14 @@ WANG_WINS = ["o-oooo-"] * 20 + ["-ooooo-"] * 21
 
 
 def holders(world, day):
-    return [str(one) for one in officers(world.committee, day)]
+    return [str(one) for one in list_office_holders(world.committee, day)]
 
 
 def test_a_recount_changes_the_winner_and_both_counts_stay_public(hall, world):
     hall.seven().vote(DING_WINS)
     secretary, record = signed_in("gh-colleague", "secretary", world.gh), f"/desk/elections/{hall.number}/"
     resident = Client()
-    resident.force_login(resident_login(world.wang, now=hall.now))
+    resident.force_login(get_or_create_resident_login(world.wang, now=hall.now))
     assert "结果哪里不对" in resident.get(f"/elections/{hall.number}/voters/").text
     resident.post(f"/elections/{hall.number}/voters/", {"do": "contest", "text": "第七张念错了"})
     label, answer = read_filled_button(secretary.get(record).text)
@@ -67,19 +67,19 @@ def test_a_recount_changes_the_winner_and_both_counts_stay_public(hall, world):
     assert "第七张" not in page + sheet
     votes = Client().get(f"/elections/{hall.number}/sums.json").json()["votes"]
     assert [(one["state"], one["piles"][0]["lines"][0]["yes"]) for one in votes] == [("set_aside", 21), ("counted", 20)]
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.mark.parametrize(("days", "listed"), [(0, True), (1, True), (40, True), (40, False)])
 def test_an_annulment_ends_the_new_offices_and_the_old_go_on(hall, world, monkeypatch, days, listed):
     term = {"starts_on": date(2020, 1, 1), "ends_on": hall.today + timedelta(days=10)}
-    old = appoint(group=world.committee, title="主任", person=world.li, by=SYSTEM, now=hall.now, **term)
+    old = appoint_to_office(group=world.committee, title="主任", person=world.li, by=SYSTEM, now=hall.now, **term)
     hall.seven().vote(DING_WINS)
     with monkeypatch.context() as earlier:
         if not listed:  # as earlier releases wrote the entry
-            build = Writer.build_entry
+            build = RegisterWriter.build_entry
             earlier.setattr(
-                Writer,
+                RegisterWriter,
                 "build_entry",
                 lambda w, verb, fact, **how: build(w, verb, {k: v for k, v in fact.items() if k != "ended"}, **how),
             )
@@ -88,7 +88,9 @@ def test_an_annulment_ends_the_new_offices_and_the_old_go_on(hall, world, monkey
     refused = secretary.post(f"/desk/elections/{hall.number}/", {"do": "recount", "vote": 1, "reason": "再数"})
     assert "要由街道（乡镇）处理" in refused.text
     told = []
-    monkeypatch.setattr(audience, "tell", lambda people, *, text, **_how: told.extend([text] * len(people)))
+    monkeypatch.setattr(
+        audience, "notify_recipients", lambda people, *, text, **_how: told.extend([text] * len(people))
+    )
     hall.how["now"] = hall.now = hall.now + timedelta(days=days)
     contesting.annul(reason="查实贿选", **hall.how)
 
@@ -97,10 +99,10 @@ def test_an_annulment_ends_the_new_offices_and_the_old_go_on(hall, world, monkey
     assert holders(world, day) == [str(old)]
     assert old.ends_on == (term["ends_on"] if days < 10 else None)
     assert ["请您继续担任主任" in text for text in told] == [True]
-    assert (hall.state.phase, list(checks.findings())) == ("preparing", [])
+    assert (hall.state.phase, list(checks.run_integrity_checks())) == ("preparing", [])
     hall.vote(WANG_WINS).conclude()
     assert holders(world, day) == ["主任 王二", "委员 冯三", "委员 刘四", "委员 李五", "委员 陈六"]
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_result_that_a_later_election_followed_stays(hall, world):
@@ -125,5 +127,5 @@ def test_when_too_few_come_again_the_elected_take_office_and_the_seat_stays_vaca
 def test_her_copy_calls_an_objection_to_the_result_by_its_name(hall, world):
     hall.seven().vote(DING_WINS)
     contesting.object_to_result(person=world.wang, text="第七张念错了", **hall.how)
-    lines = personal_data.find("election").lines(world.wang)
+    lines = personal_data.find_personal_data_store("election").lines(world.wang)
     assert [row.what for row in lines if row.text == "第七张念错了"] == ["对结果的异议"]

@@ -19,9 +19,9 @@ from mulin.apps.election.rules import ballots, reasons
 from mulin.apps.voice.models import Matter
 from mulin.core import news
 from mulin.core.gate import SYSTEM
-from mulin.core.groups.actions import appoint, found_group
-from mulin.core.groups.queries import officers
-from mulin.core.meetings.actions.procedures import set_procedure
+from mulin.core.groups.actions import appoint_to_office, create_group
+from mulin.core.groups.queries import list_office_holders
+from mulin.core.meetings.actions.procedures import create_procedure_version
 from mulin.core.people.actions import add_person
 from mulin.core.records import checks, owed
 from mulin.core.records.models import Entry
@@ -41,11 +41,11 @@ def said(poll):
 
 def local(world, code="representatives", **figures):
     when = {"starts_on": timezone.localdate(), "now": timezone.now()}
-    set_procedure(code=code, figures=figures, source="省选举办法", by=world.clerk, **when)
+    create_procedure_version(code=code, figures=figures, source="省选举办法", by=world.clerk, **when)
 
 
 def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
-    old = appoint(
+    old = appoint_to_office(
         group=world.committee, title="主任", holder_name="老主任", starts_on=date(2021, 1, 1), by=SYSTEM, now=hall.now
     )
     due = hall.today + timedelta(days=400)
@@ -60,7 +60,7 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
         hall.conclude(vacant=True)
     hall.vote(["o-"] * 14 + ["-o"] * 13 + ["xx"] * 14).conclude()  # a third is enough now
 
-    held = [(one.title, one.holder_name, one.ends_on) for one in officers(world.committee, hall.today)]
+    held = [(one.title, one.holder_name, one.ends_on) for one in list_office_holders(world.committee, hall.today)]
     until = results.term_ends(hall.today, 5)
     assert held == [("主任", "丁一", until), *(("委员", name, until) for name in ("冯三", "刘四", "李五", "陈六"))]
     old.refresh_from_db()
@@ -68,18 +68,18 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
     matter = Matter.objects.get()  # not the loser's promise, nor one without a day
     assert (matter.title, matter.holder, matter.commitments.get().due_on) == ("装扶手", world.committee, due)
     assert Pledge.objects.exclude(number="").get().number == matter.thread.number
-    assert [task.due for task in owed.waiting(world.clerk, now=hall.now) if task.kind.name == "election.next"] == [
-        hall.today + timedelta(days=10)
-    ]
+    assert [
+        task.due for task in owed.list_open_tasks(world.clerk, now=hall.now) if task.kind.name == "election.next"
+    ] == [hall.today + timedelta(days=10)]
     results.hand_over(on=hall.today, **hall.how)
     assert hall.file.row.due_on is None
     (piece,) = (
         one
-        for one in news.gather(news.Span("BG/", hall.now - timedelta(days=1), hall.now))
+        for one in news.collect_stories(news.NewsPeriod("BG/", hall.now - timedelta(days=1), hall.now))
         if one.key.startswith("election")
     )
     assert "主任丁一（30票）" in "".join(piece.text)
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
     assert not any(
         name in payload
         for payload in hall.row.thread.entries.values_list("payload", flat=True)
@@ -205,7 +205,7 @@ def test_two_of_one_name_are_told_apart_and_a_name_written_in_can_win(hall):
     hall.vote([Reading("--oo----", (("head", "赵𠮷"), ("member", "李五"), ("member", "陈六")))] * 41)
     assert hall.elected == ["赵𠮷", "冯三", "刘四", "陈六"]
     assert said(hall)["李五（分不清是哪一位）"] == "不能当选"
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_nomination_that_was_put_right_before_printing_is_no_namesake(hall):
@@ -252,7 +252,7 @@ def test_a_province_says_what_is_void(world, figures, paper, votes):
 
 
 def test_a_branch_is_recommended_then_confirmed_then_elected_by_half_of_those_due(world):
-    branch = found_group(
+    branch = create_group(
         key="GH:branch", kind="branch", name="桂花党支部", place=world.gh, by=SYSTEM, now=world.wang.added_at
     )
     poll = Poll(branch, "party", members=2).register(20, "member", hung=None)
@@ -279,7 +279,7 @@ def test_verify_finds_one_changed_figure(hall):
     ):
         before = rows.values(*change).get()
         rows.update(**change)
-        assert [found in one.what for one in checks.findings()] == [True]
+        assert [found in one.what for one in checks.run_integrity_checks()] == [True]
         rows.update(**before)
     published = json.loads(Entry.objects.get(verb="result_announced").payload)
     assert published["piles"][0]["lines"][0] == ["head", "1", 30, 0, 10, 1, False]
@@ -292,7 +292,7 @@ def test_a_result_that_took_such_a_nomination_for_a_namesake_still_verifies(hall
         earlier.setattr(File, "key_of", lambda file, _vote: lambda name: _key_written_in(file, name))
         hall.seven().vote([Reading("---oooo", (("head", "冯三"),))] * 41)
     assert hall.elected[0] != "冯三"
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def _key_written_in(file, name):

@@ -11,12 +11,12 @@ from django.urls import reverse
 from mulin.apps.election.actions import boxes, candidates, opening, results, voters
 from mulin.apps.election.queries import plan, register
 from mulin.core.access import hands
-from mulin.core.access.actions.tasks import take_tasks
+from mulin.core.access.actions.tasks import claim_or_release_tasks
 from mulin.core.gate import SYSTEM
-from mulin.core.groups.actions import appoint
+from mulin.core.groups.actions import appoint_to_office
 from mulin.core.groups.models import Group
-from mulin.core.groups.serving import serving
-from mulin.core.language import short_day
+from mulin.core.groups.serving import list_serving_members
+from mulin.core.language import format_short_date
 from mulin.core.meetings import actions as meetings
 from mulin.core.notifications.models import Notification
 from mulin.core.people.actions import add_person
@@ -40,10 +40,10 @@ def test_a_candidate_and_her_household_cannot_keep_the_meeting_that_elects(world
     for name in ("王桂芳", "王小军"):
         hers = how | {"by": replace(world.clerk, name=name)}
         with pytest.raises(Refusal, match="别的同事来办"):
-            meetings.enlist(lines=[meetings.Entitled("representative", name="自己人")], **hers)
+            meetings.add_to_roll(lines=[meetings.NewRollLine("representative", name="自己人")], **hers)
         with pytest.raises(Refusal, match="别的同事来办"):
-            meetings.sign_in(listed=line.uuid, **hers)
-    meetings.sign_in(listed=line.uuid, by=world.clerk, **how)
+            meetings.sign_in_attendee(listed=line.uuid, **hers)
+    meetings.sign_in_attendee(listed=line.uuid, by=world.clerk, **how)
     assert poll.file.headcount == (3, 1)
 
 
@@ -54,16 +54,20 @@ def test_a_candidate_gets_no_task_of_the_electing_meeting_and_keeps_none_from_he
     other = Poll(Group.objects.get(key="YX:committee")).row.meeting.thread.number
 
     def keys(viewer, only=""):
-        return {task.key for task in owed.waiting(viewer, now=poll.now, only=only)} & {poll.number, electing, other}
+        return {task.key for task in owed.list_open_tasks(viewer, now=poll.now, only=only)} & {
+            poll.number,
+            electing,
+            other,
+        }
 
     for kind, key in ((hold, electing), (hold, other), ("election.next", poll.number)):
-        take_tasks(tokens=[f"{kind} {key}"], taking=True, by=clerk, now=poll.now)
+        claim_or_release_tasks(tokens=[f"{kind} {key}"], taking=True, by=clerk, now=poll.now)
     poll.nominate("丁一").nominate(clerk.name)
     assert keys(clerk) == keys(clerk, hold) == {other}
     assert keys(colleague) == {poll.number, electing, other}
-    tasks = owed.waiting(colleague, now=poll.now)
-    whose = hands.of(tasks, colleague, poll.today)
-    assert [task.key for task in tasks if whose[hands.mark(task)].taken] == [other]
+    tasks = owed.list_open_tasks(colleague, now=poll.now)
+    whose = hands.find_task_assignees(tasks, colleague, poll.today)
+    assert [task.key for task in tasks if whose[hands.compute_task_hash(task)].taken] == [other]
     candidates.withdraw(order=2, reason="本人退出", **poll.how)
     assert keys(clerk) == keys(colleague)
 
@@ -87,7 +91,7 @@ def test_notices_that_hold_nothing_up_are_named_when_they_are_due(world):
     office, keep = signed_in("office-1", "office", world.street), reverse("election:keep", args=[poll.number])
     assert "待张贴：候选人公告。" in office.get(keep).text
     page = office.get(keep, {"do": "notice"}).text
-    assert f"选民名单（最迟 {short_day(poll.state.day - timedelta(days=20))}）" in page
+    assert f"选民名单（最迟 {format_short_date(poll.state.day - timedelta(days=20))}）" in page
 
 
 def test_each_box_says_how_many_sign_there_and_when_more_were_issued(town, world):
@@ -145,7 +149,7 @@ def test_a_check_is_made_again_when_its_maker_or_her_household_is_nominated(hall
         hall.print()
     candidates.check(order=8, checker="老严", **hall.how)
     assert len(hall.print().state.running.ballot.lines) == 9
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_from_the_count(world):
@@ -167,7 +171,7 @@ def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_fro
     assert office.post(hers, {"do": "check", "checker": "选举委员会"}).status_code == 302
     with pytest.raises(Refusal, match="住一个门里"):
         poll.print().table((son, *CREW[1:]))
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_candidates_hear_of_another_day_and_of_a_cancellation(town, world):
@@ -179,7 +183,7 @@ def test_candidates_hear_of_another_day_and_of_a_cancellation(town, world):
 
 def test_who_stands_again_and_whose_office_ends_hears_of_it(hall, world):
     since = hall.today - timedelta(days=900)
-    appoint(group=world.committee, title="主任", person=world.li, starts_on=since, by=SYSTEM, now=hall.now)
+    appoint_to_office(group=world.committee, title="主任", person=world.li, starts_on=since, by=SYSTEM, now=hall.now)
     sixth = add_person(name="陈六", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
     for name, post in SEVEN.items():
         hall.nominate(sixth if name == "陈六" else name, post)
@@ -199,6 +203,8 @@ def test_elected_namesakes_are_told_apart_on_the_page_and_in_the_appraisal(hall,
     both = ["李五（东区）", "李五（西区）"]
     page = client.get(reverse("community", args=[world.gh.code])).content.decode()
     assert all(f"<b>{name}</b>" in page for name in both)
-    members = [one for one in serving(world.committee.kind, world.gh.path, hall.today) if "李五" in one.name]
+    members = [
+        one for one in list_serving_members(world.committee.kind, world.gh.path, hall.today) if "李五" in one.name
+    ]
     assert [one.name for one in members] == both
     assert all(one.is_same_person(None, "李五") for one in members)  # a login of that name does not count her votes

@@ -5,7 +5,7 @@ from __future__ import annotations
 from mulin.apps.election.actions import candidates
 from mulin.apps.election.models import Voter
 from mulin.core.notifications.models import Notification
-from mulin.core.people.actions import mark_left
+from mulin.core.people.actions import record_departure
 from mulin.core.people.models import Vacancy
 from tests.apps.election.polls import Poll
 from tests.world import build
@@ -14,7 +14,7 @@ from tests.world import build
 def test_the_committee_has_a_task_until_it_has_withdrawn_her(db: None) -> None:
     world = build()
     poll = Poll(world.committee, days=30).nominate(world.li)
-    mark_left(person=world.li, died=True, by=world.worker, now=poll.now)
+    record_departure(person=world.li, died=True, by=world.worker, now=poll.now)
     assert Vacancy.objects.get().title == f"{world.committee.name}换届选举 候选人"
     candidates.withdraw(order=poll.row.candidates.get().order, reason="去世", **poll.how)
     assert not Vacancy.objects.exists()
@@ -25,5 +25,5 @@ def test_whoever_entrusted_her_vote_hears_that_she_must_come_herself(db: None) -
     poll = Poll(world.committee, "residents", days=30).register(2, hung=None)
     giver, holder = poll.people
     Voter.objects.filter(person=giver).update(holder=Voter.objects.get(person=holder))
-    mark_left(person=holder, by=world.worker, now=poll.now)
+    record_departure(person=holder, by=world.worker, now=poll.now)
     assert Notification.objects.filter(person=giver, text__contains="不能替您投了").count() == 1

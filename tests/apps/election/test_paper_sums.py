@@ -40,7 +40,7 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
         for n in range(200 - Person.objects.filter(place_path__startswith=world.gh.path).count())
     )
     for one in villagers:
-        search.name(one)
+        search.index_person(one)
     secretary, sent = signed_in("gh-colleague", role, world.gh), []
 
     def send(client, url, **fields):
@@ -101,7 +101,7 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
     public = Client().get(record.removeprefix("/desk")).text
     assert ("纸上画正字" in public, "反对 5 · 弃权 122 · 无效 3" in public) == (True, True)
     assert Client().get(re.search(r'href="([^"]+)">第 1 桌的计票单', public)[1]).status_code == 200
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.mark.parametrize(
@@ -133,9 +133,9 @@ def test_tables_of_both_kinds_must_add_up_and_verify_notices_a_changed_sum(hall)
     results.announce(photos={1: make_photo()}, **hall.how)
     assert [line.yes for line in hall.state.votes[0].sums.lines] == [30, 10, 40, 30, 30, 10, 10]
     assert "第 1 桌纸上画正字" in count.reports(hall.file)[0].method
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
     Sheet.objects.filter(number=0).update(agreed=SUMS.text)
-    assert ["第 1 桌录的票被改动过" in one.what for one in checks.findings()] == [True]
+    assert ["第 1 桌录的票被改动过" in one.what for one in checks.run_integrity_checks()] == [True]
 
 
 def test_a_reopened_table_takes_both_entries_anew(hall):
@@ -157,7 +157,7 @@ def test_spellings_are_joined_only_when_asked_and_the_result_says_so(hall, world
         results.announce(joins=[("赵桂兰", "+赵桂芳")], **hall.how)
     assert "另选的“赵贵方”算作赵桂芳" in office.post(url, {"joins": "赵贵方 +赵桂芳"}, follow=True).text
     assert hall.elected == ["丁一", "冯三", "刘四", "李五", "赵桂芳"]
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_the_wall_draws_every_vote_on_one_scale(hall):

@@ -10,7 +10,7 @@ import pytest
 
 from mulin.apps.election.actions import boxes, candidates, contesting, results
 from mulin.apps.election.rules.paper_sums import PaperSums
-from mulin.core.groups.queries import officers
+from mulin.core.groups.queries import list_office_holders
 from mulin.core.records import checks
 from tests.apps.election.polls import SEVEN, Poll, make_photo
 
@@ -104,6 +104,6 @@ def test_the_entries_alone_give_the_same_people_after_every_step(world, seed):
         file = poll.file
         assert {post: set(keys) for post, keys in file.state.seated.items()} == elected
         names = {file.name(key) for keys in elected.values() for key in keys if in_office}
-        assert {one.holder_name for one in officers(world.committee, poll.today)} == names
+        assert {one.holder_name for one in list_office_holders(world.committee, poll.today)} == names
     assert {"recount_ordered", "election_annulled"} & {verb for verb, _payload in entries}
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []

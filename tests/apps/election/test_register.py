@@ -12,7 +12,7 @@ from mulin.apps.election.models import Custody, Objection, Voter
 from mulin.apps.election.paper import voting
 from mulin.apps.election.paper.frame import Frame
 from mulin.core import gate
-from mulin.core.gate import PASSER_BY, SYSTEM, Viewer
+from mulin.core.gate import ANONYMOUS, SYSTEM, Viewer
 from mulin.core.groups.models import Group
 from mulin.core.meetings import actions as meetings
 from mulin.core.people import personal_data
@@ -82,7 +82,7 @@ def test_proxies(town):
         town.nominate(town.people[0])
     voters.strike(voter=town.lines[0], **town.how)
     assert (town.state.proxies, town.state.listed) == (0, 11)
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_an_objection_holds_the_ballots_up_until_its_ruling_hangs(world):
@@ -97,7 +97,7 @@ def test_an_objection_holds_the_ballots_up_until_its_ruling_hangs(world):
     with pytest.raises(Refusal, match=r"请重新贴出来.*处理结果还没有贴出来"):
         poll.print()
     poll.hang("rulings").hang("list", photo=photo()).print()
-    assert not gate.visible(poll.row.thread.attachments.all(), PASSER_BY, "read").exists()
+    assert not gate.filter_visible(poll.row.thread.attachments.all(), ANONYMOUS, "read").exists()
     with pytest.raises(Refusal, match="还没到选举日"):
         poll.open(10)
 
@@ -106,11 +106,11 @@ def test_names_open_to_voters_only(world):
     poll = Poll(world.committee, "residents").register(hung=None)
 
     def reads(viewer):
-        return gate.visible(Voter.objects.all(), viewer, "list").count()
+        return gate.filter_visible(Voter.objects.all(), viewer, "list").count()
 
     assert reads(herself(poll.people[0])) == 1
     poll.hang("list", 20)
-    everybody = (herself(poll.people[0]), herself(world.li), PASSER_BY, world.worker, world.clerk)
+    everybody = (herself(poll.people[0]), herself(world.li), ANONYMOUS, world.worker, world.clerk)
     assert list(map(reads, everybody)) == [12, 0, 0, 0, 12]
 
 
@@ -145,9 +145,9 @@ def test_stations_and_a_mobile_box(town, world):
     town.count(["o-oooo-"] * 12)
     results.announce(**town.how)
     assert len(town.conclude().elected) == 5
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
     Custody.objects.filter(seal="A2").update(seal="A9")
-    assert ["票箱交接" in one.what for one in checks.findings()] == [True]
+    assert ["票箱交接" in one.what for one in checks.run_integrity_checks()] == [True]
 
 
 def test_an_erasure_leaves_the_figures(world):
@@ -155,17 +155,17 @@ def test_an_erasure_leaves_the_figures(world):
     person = poll.people[0]
     voters.object_to_list(person=person, text="名字写错了", **poll.how)
     opening.cancel(reason="改期", **poll.how)
-    (holding,) = (one for one in personal_data.every() if one.name == "election")
+    (holding,) = (one for one in personal_data.list_personal_data_stores() if one.name == "election")
     assert [row.text for row in holding.lines(person)] == ["户籍在这里", "名字写错了"]
     assert holding.erase(person, SYSTEM, poll.now).gone == 2
     assert (Voter.objects.filter(name=person.name).count(), Objection.objects.get().text.text) == (0, "")
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_an_election_and_its_meeting_move_together(world):
     poll = Poll(world.committee, by=world.clerk, days=30)
     later, meeting = poll.now + timedelta(days=31), poll.row.meeting
-    meetings.call(starts_at=later, room="礼堂", **poll.how | {"number": meeting.thread.number})
+    meetings.call_meeting(starts_at=later, room="礼堂", **poll.how | {"number": meeting.thread.number})
     assert (poll.state.starts_at, poll.state.room) == (later, "礼堂")
     opening.move(starts_at=poll.now, room="食堂", **poll.how)
     meeting.refresh_from_db()

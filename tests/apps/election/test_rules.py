@@ -17,7 +17,13 @@ from mulin.apps.election.rules import ballots
 from mulin.apps.election.rules.usual import SHIPPED
 from mulin.core.meetings import defaults, kinds
 from mulin.core.meetings.models import ProcedureVersion
-from mulin.core.meetings.queries.procedures import history, of_app, procedure_on, procedures, rules_on
+from mulin.core.meetings.queries.procedures import (
+    get_procedure_in_force,
+    get_rules_in_force,
+    list_app_rules_in_force,
+    list_procedures_in_force,
+    list_rule_versions,
+)
 from mulin.core.refusals import Refusal
 from tests.apps.election.polls import Poll
 from tests.browsers import signed_in
@@ -44,7 +50,7 @@ def test_a_running_election_keeps_its_copy_and_the_next_takes_the_new_rules(worl
     opening.cancel(reason="改期", **running.how)
     rules = Poll(world.committee, "residents").state.rules
     assert (rules.proxies, rules.void, rules.list_days, rules.margin) == (2, "whole", 25, "each")
-    assert rules_on("residents", running.today, world.yx.path).list_days == 20
+    assert get_rules_in_force("residents", running.today, world.yx.path).list_days == 20
     page = Client().get("/procedures/residents/?place=GH").text
     assert "居民会议 · 《城市居民委员会组织法》第 17 条" in page
     assert "施行日期没有核对" not in page
@@ -54,7 +60,7 @@ def test_what_the_office_has_set_binds_a_community(world, office):
     secretary = signed_in("gh-worker", "secretary", world.gh)
     change(secretary, OWN, two_posts="down")
     change(office, STREET, proxies=2, two_posts="void")
-    assert rules_on("residents", timezone.localdate(), world.gh.path).two_posts == "void"
+    assert get_rules_in_force("residents", timezone.localdate(), world.gh.path).two_posts == "void"
     for figures in ({"proxies": 3}, {"two_posts": "higher"}, {"objection_days": 4}):
         assert "只能定得更严" in change(secretary, OWN, **figures).text
     elsewhere = (STREET, "/desk/procedures/residents/YX/", "/desk/procedures/villagers/GH/")
@@ -63,13 +69,13 @@ def test_what_the_office_has_set_binds_a_community(world, office):
 
 def test_no_meeting_follows_the_rules_of_an_election(office):
     today = timezone.localdate()
-    before = procedures(today)
+    before = list_procedures_in_force(today)
     change(office, STREET, proxies=2)
-    defaults.provide(using="default")
-    assert (procedures(today), rules_on("residents", today).proxies) == (before, 2)
-    assert not SHIPPED.keys() & kinds.MEETINGS.shipped.keys()
+    defaults.install_shipped_procedures(using="default")
+    assert (list_procedures_in_force(today), get_rules_in_force("residents", today).proxies) == (before, 2)
+    assert not SHIPPED.keys() & kinds.MEETING_RULE_KIND.shipped.keys()
     with pytest.raises(Refusal, match="没有这个议事规程"):
-        procedure_on("residents", today)
+        get_procedure_in_force("residents", today)
     assert 'href="/procedures/residents/"' in Client().get("/procedures/").text
     assert "?way=" not in office.get("/procedures/residents/").text
 
@@ -102,8 +108,8 @@ def test_stored_versions_move_to_the_procedures_and_back():
     run(migration.unapply)
     old.bulk_create(old.model(**row) for row in rows)
     run(migration.apply)
-    assert [one.facts() for one in history("villagers")] == [one.facts() for one in (second, first, shipped)]
-    assert first in of_app(kinds.of("villagers"), date(2026, 5, 31))
+    assert [one.facts() for one in list_rule_versions("villagers")] == [one.facts() for one in (second, first, shipped)]
+    assert first in list_app_rules_in_force(kinds.get_rule_kind("villagers"), date(2026, 5, 31))
     assert ProcedureVersion.objects.get(starts_on=first.starts_on, code="villagers").ends_on == date(2026, 5, 31)
     run(migration.unapply)
     back, left = list(old.order_by("starts_on").values(*rows[0])), ProcedureVersion.objects.count()

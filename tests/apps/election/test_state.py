@@ -6,7 +6,7 @@ import pytest
 
 from mulin.apps.election.rules import fold
 from mulin.apps.election.rules.usual import SHIPPED
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 from tests.apps.election.states import (
     DAY,
@@ -91,7 +91,7 @@ def test_a_fold_takes_every_entry_after_the_first_and_passes_over_others():
         "room": "礼堂",
     }
     entries = [("election_opened", first), ("box_added", {"box": 1, "mobile": True}), ("redacted", {})]
-    state = fold.fold([Line(verb, "system", "", moment(DAY), fact) for verb, fact in entries])
+    state = fold.fold([EntryData(verb, "system", "", moment(DAY), fact) for verb, fact in entries])
     assert (state.day, state.room, state.seats, state.boxes) == (iso(DAY), "礼堂", {"member": 3}, {1: True})
 
 

@@ -13,7 +13,7 @@ from mulin.apps.election.paper.frame import Frame
 from mulin.apps.election.rules.usual import SHIPPED
 from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM, Grant, Viewer
-from mulin.core.groups.actions import found_group, give_office, join
+from mulin.core.groups.actions import add_group_member, appoint_without_overlap, create_group
 from mulin.core.groups.models import Office
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
@@ -73,9 +73,9 @@ def test_somebody_who_died_after_the_vote_takes_no_office(hall, world):
 
 @pytest.fixture
 def branch(world):
-    group = found_group(key="GH:branch", kind="branch", name="桂花党支部", place=world.gh, **ACTING)
+    group = create_group(key="GH:branch", kind="branch", name="桂花党支部", place=world.gh, **ACTING)
     for name in ("丁一", "王二", "冯三", "刘四", "李五"):
-        join(group=group, person=add_person(name=name, place=world.gh, birth_year=1970, **ACTING), **ACTING)
+        add_group_member(group=group, person=add_person(name=name, place=world.gh, birth_year=1970, **ACTING), **ACTING)
     return group
 
 
@@ -83,14 +83,14 @@ def test_an_office_given_by_hand_meets_the_same_guards(world, branch):
     term = {"title": "委员", "starts_on": NOON.date(), **ACTING}
     wife = add_person(name="赵秀英", place=world.li.place, birth_year=1960, **ACTING)
     wife.household = world.li.household
-    give_office(group=world.committee, person=world.li, **term)
+    appoint_without_overlap(group=world.committee, person=world.li, **term)
     for group, person, why in (
         (world.committee, wife, "近亲属不能同时"),
         (world.committee, add_person(name="赵小宝", place=world.gh, birth_year=2009, **ACTING), "不满 18 周岁"),
         (branch, world.wang, "不在本支部的党员名单上"),
     ):
         with pytest.raises(Refusal, match=why):
-            give_office(group=group, person=person, **term)
+            appoint_without_overlap(group=group, person=person, **term)
 
 
 def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approved_offices(world, branch):
@@ -117,9 +117,9 @@ def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approve
     poll.vote(["o-oo-"] * 5)
     assert office.post(follow("确认新班子上任"), {"where": "公告栏"}).status_code == 422
     office.post(follow("确认新班子上任"), {"where": "公告栏", "approved_by": "街道党工委 3 号"})
-    assert (poll.state.approved_by, list(checks.findings())) == ("街道党工委 3 号", [])
+    assert (poll.state.approved_by, list(checks.run_integrity_checks())) == ("街道党工委 3 号", [])
 
-    kind = next(one for one in owed.kinds() if one.name == "election.login")
+    kind = next(one for one in owed.list_task_types() if one.name == "election.login")
     steward = Viewer(ref="login:steward", grants=(Grant("access.manage", "BG/"),))
     Login.objects.create(username="ding", display_name="丁一", kind="staff", created_at=NOON)
     assert sorted(one.name for one in kind.rows(steward, poll.now)) == ["冯三", "刘四"]
@@ -141,7 +141,7 @@ def test_somebody_outside_the_branch_takes_no_office_in_it(world, branch):
 def nominating(world, monkeypatch):
     def begin(way):
         rules = replace(SHIPPED["representatives"], nomination=way)
-        monkeypatch.setattr(opening, "rules_on", lambda *_where: rules)
+        monkeypatch.setattr(opening, "get_rules_in_force", lambda *_where: rules)
         return Poll(world.committee).representatives()
 
     return begin
@@ -173,5 +173,7 @@ def test_the_office_sets_the_way_of_nomination_from_a_day_on(world):
     form = office.get(url).context["form"]
     fields = {one.name: one.value() for one in form if one.value() is not None}
     assert office.post(url, fields | {"nomination": "vote", "starts_on": day, "source": "本省办法"}).status_code == 302
-    found = [opening.rules_on("villagers", one, world.gh.path).nomination for one in (day - timedelta(days=1), day)]
+    found = [
+        opening.get_rules_in_force("villagers", one, world.gh.path).nomination for one in (day - timedelta(days=1), day)
+    ]
     assert found == ["named", "vote"]

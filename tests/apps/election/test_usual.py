@@ -110,7 +110,7 @@ def test_each_figure_names_its_source(code, name, local, expected):
     ("name", "allowed", "laxer"), [("list_days", (20, 21), 19), ("objection_days", (5, 6), 4), ("proxies", (3, 2), 4)]
 )
 def test_a_place_may_only_be_stricter_than_the_law(name, allowed, laxer):
-    judge = kinds.of("residents").laxer
+    judge = kinds.get_rule_kind("residents").laxer
     assert [judge(SHIPPED["residents"], name, value) for value in (*allowed, laxer)] == [False, False, True]
 
 
@@ -125,7 +125,7 @@ def test_a_place_may_only_be_stricter_than_the_law(name, allowed, laxer):
     ],
 )
 def test_the_range_in_which_a_place_sets_a_figure(name, least, most):
-    field = kinds.of("residents").fields(SHIPPED["residents"])[name]
+    field = kinds.get_rule_kind("residents").fields(SHIPPED["residents"])[name]
     assert [field.clean(str(value)) for value in (least, most)] == [least, most]
     for value in (least - 1, most + 1):
         with pytest.raises(ValidationError):

@@ -8,10 +8,10 @@ from typing import Any
 from mulin.apps.deliberation import actions as floor
 from mulin.apps.deliberation.models import Motion
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.actions import appoint
+from mulin.core.groups.actions import appoint_to_office
 from mulin.core.groups.models import Group, Office
 from mulin.core.meetings import actions
-from mulin.core.meetings.rules import Count
+from mulin.core.meetings.rules import ChannelCount
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
@@ -29,7 +29,7 @@ def herself(one: Person) -> Viewer:
 
 
 def serve(body: Group, name: str = "", **more: Any) -> Office:
-    return appoint(group=body, title="委员", holder_name=name, starts_on=date(2024, 1, 1), **ACTING, **more)
+    return appoint_to_office(group=body, title="委员", holder_name=name, starts_on=date(2024, 1, 1), **ACTING, **more)
 
 
 def supervisor(place: Place) -> Office:
@@ -51,20 +51,22 @@ class Sitting:
         **call: Any,
     ) -> None:
         early = start - timedelta(days=15)
-        self.row = actions.open_meeting(procedure=procedure, title="年会", place=place, by=SYSTEM, now=early)
+        self.row = actions.create_meeting(procedure=procedure, title="年会", place=place, by=SYSTEM, now=early)
         self.number = self.row.thread.number
         self.how = {"number": self.number, "by": SYSTEM, "now": start}
         before = self.how | {"now": early}
-        actions.add_item(title="一年的事", about=about, **before)
-        actions.call(starts_at=start, room="礼堂", **call, **before)
-        actions.enlist(lines=[actions.Entitled(capacity, name=f"代表{n:02}") for n in range(listed)], **before)
-        actions.post_notice(posted_at=early, where="公开栏", **before)
+        actions.add_agenda_item(title="一年的事", about=about, **before)
+        actions.call_meeting(starts_at=start, room="礼堂", **call, **before)
+        actions.add_to_roll(lines=[actions.NewRollLine(capacity, name=f"代表{n:02}") for n in range(listed)], **before)
+        actions.record_notice_posted(posted_at=early, where="公开栏", **before)
 
     def open(self, chair: Office | None = None) -> Sitting:
-        self.seats = [actions.sign_in(listed=one.uuid, **self.how).uuid for one in self.row.roll.order_by("pk")]
+        self.seats = [
+            actions.sign_in_attendee(listed=one.uuid, **self.how).uuid for one in self.row.roll.order_by("pk")
+        ]
         if chair:
-            actions.take_chair(seat=actions.sign_in(office=chair, **self.how).uuid, **self.how)
-        actions.open_session(**self.how)
+            actions.record_meeting_chair(seat=actions.sign_in_attendee(office=chair, **self.how).uuid, **self.how)
+        actions.open_meeting_sitting(**self.how)
         return self
 
     def move(self) -> Motion:
@@ -74,10 +76,10 @@ class Sitting:
 
     def resolve(self) -> str:
         motion = self.move().uuid
-        floor.count(motion=motion, counts=[Count("hand", len(self.seats), 0, 0)], **self.how)
+        floor.count(motion=motion, counts=[ChannelCount("hand", len(self.seats), 0, 0)], **self.how)
         return floor.resolve(motion=motion, **self.how).thread.number
 
     def close(self) -> None:
         self.how["now"] += timedelta(hours=1)
-        actions.dispose(order=1, text="议完了", **self.how)
-        actions.close(**self.how)
+        actions.record_item_result(order=1, text="议完了", **self.how)
+        actions.close_meeting(**self.how)

@@ -13,4 +13,4 @@ from tests.core.nouns import Street, build
 @pytest.fixture
 def town(db: None) -> Iterator[Street]:
     yield build()
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []

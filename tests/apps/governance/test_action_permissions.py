@@ -7,7 +7,7 @@ from functools import partial
 
 from mulin.apps.governance.actions import demands, mandates, reviews
 from mulin.apps.governance.models import Demand
-from mulin.core.groups.actions import appoint
+from mulin.core.groups.actions import appoint_to_office
 from mulin.core.meetings import actions as meetings
 from tests.actions.scene import Scene, who_may
 from tests.apps.care.town import person
@@ -54,14 +54,14 @@ def test_demanding_a_meeting(s: Scene) -> None:
 )
 def test_mandates_and_ratings(s: Scene) -> None:
     do, place = partial(s.do, by=s.secretary), s.world.gh
-    subject, term = next(iter(mandates.delegable(place.kind))), {"starts_on": s.today, "ends_on": s.today}
+    subject, term = next(iter(mandates.list_delegable_subjects(place.kind))), {"starts_on": s.today, "ends_on": s.today}
     mandate = do(mandates.grant, place=place, subjects=[subject], record="居民会议记录", **term)
     do(mandates.end, number=mandate.thread.number, reason="收回")
-    planned = meetings.open_meeting(procedure="delegates", title="年会", place=place, **s.system).thread.number
-    meetings.add_item(number=planned, title="一年的事", **s.system)
+    planned = meetings.create_meeting(procedure="delegates", title="年会", place=place, **s.system).thread.number
+    meetings.add_agenda_item(number=planned, title="一年的事", **s.system)
     do(mandates.classify, number=planned, order=1, subject=subject)
 
-    appoint(group=s.world.committee, title="主任", person=s.world.li, starts_on=date(2024, 1, 1), **s.system)
+    appoint_to_office(group=s.world.committee, title="主任", person=s.world.li, starts_on=date(2024, 1, 1), **s.system)
     s.party("rated", s.world.li)
     chair = supervisor(place)
     sitting = Sitting(place, "yearly_appraisal", "representative", 5, s.wait(days=16)).open(chair)

@@ -43,7 +43,7 @@ def missing():
 
 
 def waits(town):
-    return any(task.kind.name == "governance.demanded" for task in owed.waiting(town.secretary, now=NOW))
+    return any(task.kind.name == "governance.demanded" for task in owed.list_open_tasks(town.secretary, now=NOW))
 
 
 def test_enough_signatures_bring_a_meeting_that_cancelling_does_not_remove(town, people):
@@ -53,10 +53,10 @@ def test_enough_signatures_bring_a_meeting_that_cancelling_does_not_remove(town,
     demands.sign(number=number, people=[people[2]], **ACTING)
     assert waits(town)
     meeting = queries.demanded_meetings(number, "assembly").get().thread.number
-    meetings.call(number=meeting, starts_at=later(days=10), room="礼堂", **ACTING)
+    meetings.call_meeting(number=meeting, starts_at=later(days=10), room="礼堂", **ACTING)
     assert not waits(town)
     assert {row.person for row in Notification.objects.filter(about=meeting)} == set(people[:3])
-    meetings.cancel(number=meeting, reason="下雪", **ACTING)
+    meetings.cancel_meeting(number=meeting, reason="下雪", **ACTING)
     assert waits(town)
     assert queries.demanded_meetings(number, "assembly").get().state == "wanted"
     with pytest.raises(Refusal, match="已经结束"):
@@ -112,10 +112,10 @@ def test_a_sheet_is_taken_whole_and_the_public_sees_only_numbers(town, people):
 
 def test_verify_accepts_an_erased_signer_and_finds_a_changed_count(town, people):
     number = start(town, people[0])
-    assert personal_data.find("governance").erase(people[0], town.secretary, NOW).gone == 1
+    assert personal_data.find_personal_data_store("governance").erase(people[0], town.secretary, NOW).gone == 1
     before = Demand.objects.get()
     Demand.objects.update(counts=[])
-    assert [one.where for one in checks.findings()] == [number]
+    assert [one.where for one in checks.run_integrity_checks()] == [number]
     before.save()
 
 

@@ -10,9 +10,9 @@ from django.http import Http404
 from django.test import Client
 
 from mulin.core.meetings import actions, queries
-from mulin.core.meetings.actions.procedures import set_local_figures, set_procedure
+from mulin.core.meetings.actions.procedures import create_procedure_version, override_procedure_locally
 from mulin.core.meetings.forms.procedures import ProcedureForm
-from mulin.core.meetings.queries.procedures import procedure_on
+from mulin.core.meetings.queries.procedures import get_procedure_in_force
 from mulin.core.meetings.rules import Share
 from mulin.core.refusals import Refusal
 from tests.core.nouns import NOW, TODAY, client, later, viewer
@@ -22,32 +22,32 @@ SOURCE = "省实施办法第 9 条"
 
 def differ(town, days=0, source=SOURCE, **figures):
     how = {"code": "assembly", "place": town.gh, "by": town.secretary, "now": NOW}
-    return set_local_figures(figures=figures, starts_on=TODAY + timedelta(days), source=source, **how)
+    return override_procedure_locally(figures=figures, starts_on=TODAY + timedelta(days), source=source, **how)
 
 
 def street(town, days=0, **figures):
     how = {"code": "assembly", "source": "街道办法", "by": viewer("office", town.street), "now": NOW}
-    return set_procedure(figures=figures, starts_on=TODAY + timedelta(days), **how)
+    return create_procedure_version(figures=figures, starts_on=TODAY + timedelta(days), **how)
 
 
 def held(town, days=0):
-    return procedure_on("assembly", TODAY + timedelta(days), town.gh.path)
+    return get_procedure_in_force("assembly", TODAY + timedelta(days), town.gh.path)
 
 
 def test_her_figure_holds_in_her_community_from_its_day(town):
     differ(town, 5, notice_days=15, quorum=Share(2, 3))
     assert [held(town, days).notice_days for days in (4, 5)] == [10, 15]
     assert (held(town, 5).quorum, held(town, 5).source("quorum")) == (Share(2, 3), SOURCE)
-    assert procedure_on("assembly", TODAY + timedelta(5), town.street.path).notice_days == 10
+    assert get_procedure_in_force("assembly", TODAY + timedelta(5), town.street.path).notice_days == 10
 
 
 def test_she_changes_nothing_elsewhere(town):
     how = {"code": "council", "figures": {"notice_days": 5}, "starts_on": TODAY, "source": SOURCE, "now": NOW}
     for place, by in ((town.street, town.secretary), (town.street, viewer("office", town.street))):
         with pytest.raises(Http404):
-            set_local_figures(place=place, by=by, **how)
+            override_procedure_locally(place=place, by=by, **how)
     with pytest.raises(Http404):
-        set_local_figures(place=town.gh, by=viewer("worker", town.gh), **how)
+        override_procedure_locally(place=town.gh, by=viewer("worker", town.gh), **how)
 
 
 def test_a_binding_figure_is_no_laxer_than_the_law_or_the_sub_district(town):
@@ -80,8 +80,8 @@ def test_a_source_cannot_pass_for_the_law_or_be_left_out(town, source):
 
 def test_the_page_changes_new_meetings_and_shows_everybody_why(town):
     how = {"by": town.secretary, "now": NOW}
-    old = actions.open_meeting(procedure="assembly", title="旧会", place=town.gh, **how)
-    actions.call(number=old.thread.number, starts_at=later(days=11), room="礼堂", **how)
+    old = actions.create_meeting(procedure="assembly", title="旧会", place=town.gh, **how)
+    actions.call_meeting(number=old.thread.number, starts_at=later(days=11), room="礼堂", **how)
     form = ProcedureForm(procedure=held(town))
     typed = {one.name: one.value() for one in form} | {"notice_days": "１５", "starts_on": TODAY, "source": SOURCE}
     with time_machine.travel(NOW):
@@ -89,7 +89,7 @@ def test_the_page_changes_new_meetings_and_shows_everybody_why(town):
         assert address in desk.get("/procedures/assembly/").text
         assert desk.get(address.replace("assembly", "village_assembly")).status_code == 404
         assert SOURCE in desk.post(address, typed, follow=True).text
-        new = actions.open_meeting(procedure="assembly", title="新会", place=town.gh, **how)
+        new = actions.create_meeting(procedure="assembly", title="新会", place=town.gh, **how)
         call = {"way": "assembly", "title": "新会", "room": "礼堂", "starts_at": f"{TODAY + timedelta(14)} 19:00"}
         assert "通知少 1 天" in desk.post(f"/desk/meetings/{new.thread.number}/call/", call).text
         common = Client().get("/procedures/assembly/").text
@@ -97,4 +97,4 @@ def test_the_page_changes_new_meetings_and_shows_everybody_why(town):
         assert f"?place={town.gh.code}" in common
         assert SOURCE in Client().get(f"/procedures/assembly/?meeting={new.thread.number}").text
         assert SOURCE not in Client().get(f"/procedures/assembly/?meeting={old.thread.number}").text
-    assert queries.state(old).procedure.notice_days == 10
+    assert queries.load_meeting_state(old).procedure.notice_days == 10

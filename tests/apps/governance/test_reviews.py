@@ -11,7 +11,7 @@ from django.urls import reverse
 from mulin.apps.governance.actions import reviews
 from mulin.apps.governance.models import Rating
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.actions.procedures import set_local_figures, set_procedure
+from mulin.core.meetings.actions.procedures import create_procedure_version, override_procedure_locally
 from mulin.core.records import owed
 from mulin.core.refusals import Refusal
 from tests.apps.governance.bodies import Sitting, person, serve, supervisor
@@ -29,7 +29,7 @@ def rate(sitting, votes, **more):
 
 
 def due(by, now=NOW):
-    tasks = [one for one in owed.waiting(by, now=now) if one.kind.name.startswith("governance.")]
+    tasks = [one for one in owed.list_open_tasks(by, now=now) if one.kind.name.startswith("governance.")]
     return {one.kind.name.removeprefix("governance."): one.due for one in tasks}
 
 
@@ -62,9 +62,9 @@ def test_votes_are_typed_in_after_the_meeting_and_corrected(town):
 def test_a_committee_member_neither_supervises_nor_chairs_nor_counts(town):
     chair = supervisor(town.gh)
     sitting = Sitting(town.gh, "yearly_appraisal", "representative", 5)
-    meetings.take_chair(seat=meetings.sign_in(office=town.head, **sitting.how).uuid, **sitting.how)
+    meetings.record_meeting_chair(seat=meetings.sign_in_attendee(office=town.head, **sitting.how).uuid, **sitting.how)
     with pytest.raises(Refusal, match="监督委员会的成员主持"):
-        meetings.open_session(**sitting.how)
+        meetings.open_meeting_sitting(**sitting.how)
     with pytest.raises(Refusal, match="不能记票"):
         rate(appraisal(town, chair), UNFIT, by=replace(town.secretary, name="俞主任"))
     with pytest.raises(Refusal, match="不能同时"):
@@ -82,7 +82,7 @@ def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
         assert due(town.secretary, later(days=days))["delegates"] == date(2027, 6, 30)
     village = due(viewer("secretary", town.yx), later(days=38))
     assert (village["delegates"], village["assembly"]) == (date(2027, 3, 31), date(2027, 12, 31))
-    set_procedure(
+    create_procedure_version(
         code="delegates",
         figures={"every_months": 2},
         starts_on=TODAY,
@@ -92,7 +92,7 @@ def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
     )
     assert due(town.secretary, later(days=38))["delegates"] == date(2027, 2, 28)
     how = {"figures": {"every_months": 1}, "starts_on": TODAY, "source": "居民公约", "by": town.secretary, "now": NOW}
-    set_local_figures(code="delegates", place=town.gh, **how)
+    override_procedure_locally(code="delegates", place=town.gh, **how)
     assert due(town.secretary, later(days=38))["delegates"] == date(2026, 12, 31)
 
 
@@ -110,19 +110,21 @@ def test_an_appraisal_needs_two_thirds_present_and_is_graded_by_those(town):
     sitting = appraisal(town, supervisor(town.gh))
     sitting.how["now"] = later(minutes=10)
     for seat in sitting.seats[-3:]:
-        meetings.sign_out(seat=seat, **sitting.how)
+        meetings.sign_out_attendee(seat=seat, **sitting.how)
     with pytest.raises(Refusal, match="应到 6，在场 3，至少要 4"):
         rate(sitting, (3, 0, 0))
-    meetings.come_back(seat=sitting.seats[-1], **sitting.how)
+    meetings.record_attendee_return(seat=sitting.seats[-1], **sitting.how)
     rate(sitting, (3, 0, 0))
     assert (Rating.objects.get().review.present, Rating.objects.get().grade) == (4, "fit")
 
 
 def test_the_correction_form_keeps_votes_with_their_member_when_the_list_has_changed(town):
     sitting = Sitting(town.gh, "yearly_appraisal", "representative", 15).open(supervisor(town.gh))
-    meetings.enlist(lines=[meetings.Entitled("committee", name=name) for name in ("王委员", "李委员")], **sitting.how)
+    meetings.add_to_roll(
+        lines=[meetings.NewRollLine("committee", name=name) for name in ("王委员", "李委员")], **sitting.how
+    )
     head, first, second = sitting.row.roll.filter(capacity="committee").order_by("pk")
     reviews.rate(votes={head: (6, 0, 0), first: (1, 2, 3), second: (5, 1, 0)}, **sitting.how)
-    meetings.strike_off(listed=first.uuid, **sitting.how)
+    meetings.remove_from_roll(listed=first.uuid, **sitting.how)
     form = client("secretary", town.gh).get(reverse("governance:rate", args=[sitting.number])).context["form"]
     assert [form.initial[f"{second.uuid}-{grade}"] for grade in ("fit", "fair", "unfit")] == [5, 1, 0]

@@ -13,12 +13,12 @@ from django.test import Client
 from mulin.apps.deliberation import actions as floor
 from mulin.apps.deliberation.queries.comers import comers
 from mulin.core.meetings import actions, defaults, queries
-from mulin.core.meetings.actions.convening import Particulars
-from mulin.core.meetings.actions.procedures import set_procedure
+from mulin.core.meetings.actions.convening import CallDetails
+from mulin.core.meetings.actions.procedures import create_procedure_version
 from mulin.core.meetings.forms.calling import AreaField
 from mulin.core.meetings.models import ProcedureVersion
-from mulin.core.meetings.queries.procedures import columns, procedure_on
-from mulin.core.meetings.rules import Count, quorum_at
+from mulin.core.meetings.queries.procedures import build_procedure_columns, get_procedure_in_force
+from mulin.core.meetings.rules import ChannelCount, compute_headcount_at
 from mulin.core.meetings.rules.usual import SHIPPED
 from mulin.core.refusals import Refusal
 from tests.apps.governance.bodies import ACTING, Sitting, person
@@ -27,13 +27,15 @@ from tests.engines.typeset.pdf_text import text_of
 
 
 def test_owners_need_the_majority_of_the_area_too(town):
-    sitting = Sitting(town.gh, "owners", "owner", 3, particulars=Particulars(part=town.three, area=30_000)).open()
+    sitting = Sitting(town.gh, "owners", "owner", 3, particulars=CallDetails(part=town.three, area=30_000)).open()
     assert sitting.row.invitations.get().unit == town.committee
     motion = sitting.move()
     for area, agreed in ((0, 0), (30_001, 20_000), (30_000, 30_000), (30_000, 0)):
         with pytest.raises(Refusal, match="面积"):
-            floor.count(motion=motion.uuid, counts=[Count("hand", 2, 1, 0, area=area, area_yes=agreed)], **sitting.how)
-    counts = [Count("hand", 2, 1, 0, area=30_000, area_yes=15_000)]
+            floor.count(
+                motion=motion.uuid, counts=[ChannelCount("hand", 2, 1, 0, area=area, area_yes=agreed)], **sitting.how
+            )
+    counts = [ChannelCount("hand", 2, 1, 0, area=30_000, area_yes=15_000)]
     assert floor.count(motion=motion.uuid, counts=counts, **sitting.how).state != "passed"
     typed = {"hand_yes": 2, "hand_no": 1, "area": "300", "area_yes": "150.01", "reason": "加错了", "based_on": 0}
     with time_machine.travel(later(minutes=5)):
@@ -59,24 +61,26 @@ def test_the_result_of_a_talk_says_how_long_it_hangs(town):
 
 def test_short_notice_needs_a_reason(town):
     how = {
-        "number": actions.open_meeting(procedure="assembly", title="抢修", place=town.gh, **ACTING).thread.number,
+        "number": actions.create_meeting(procedure="assembly", title="抢修", place=town.gh, **ACTING).thread.number,
         **ACTING,
     }
-    actions.add_item(title="抢修", **how)
-    actions.call(starts_at=later(days=9), room="礼堂", **how)
+    actions.add_agenda_item(title="抢修", **how)
+    actions.call_meeting(starts_at=later(days=9), room="礼堂", **how)
     with pytest.raises(Refusal, match="通知少 1 天"):
-        actions.post_notice(posted_at=NOW, where="公开栏", **how)
-    actions.call(starts_at=later(days=1), room="礼堂", particulars=Particulars(urgent="围墙要倒"), **how)
-    actions.post_notice(posted_at=NOW, where="公开栏", **how)
+        actions.record_notice_posted(posted_at=NOW, where="公开栏", **how)
+    actions.call_meeting(starts_at=later(days=1), room="礼堂", particulars=CallDetails(urgent="围墙要倒"), **how)
+    actions.record_notice_posted(posted_at=NOW, where="公开栏", **how)
 
 
 def test_a_child_attends_an_assembly_only_as_a_guest(town):
     sitting, child = Sitting(town.gh, "assembly", "resident", 1), person("小孩", town.door, birth_year=2009)
     with pytest.raises(Refusal, match="不满 18"):
-        actions.enlist(lines=[actions.Entitled("resident", name="小孩")], **sitting.how | {"by": town.secretary})
+        actions.add_to_roll(
+            lines=[actions.NewRollLine("resident", name="小孩")], **sitting.how | {"by": town.secretary}
+        )
     with pytest.raises(Refusal, match="不满 18"):
-        actions.sign_in(person=child, **sitting.how)
-    actions.sign_in(person=child, capacity="guest", **sitting.how)
+        actions.sign_in_attendee(person=child, **sitting.how)
+    actions.sign_in_attendee(person=child, capacity="guest", **sitting.how)
 
 
 def test_a_list_shorter_than_the_register_is_pointed_out(town):
@@ -93,11 +97,11 @@ def test_a_list_shorter_than_the_register_is_pointed_out(town):
 
 def test_meetings_keep_their_rules_through_an_upgrade_and_a_local_change(town):
     old = replace(SHIPPED["assembly"], edition=0, notice_days=3, posting_days=7, powers="", sources={})
-    ProcedureVersion.objects.filter(code="assembly").update(**columns(old))
+    ProcedureVersion.objects.filter(code="assembly").update(**build_procedure_columns(old))
     sitting = Sitting(town.gh, "assembly", "resident", 2)
     with time_machine.travel(NOW):
-        defaults.provide(using="default")
-    assert procedure_on("assembly", TODAY).posting_days == 15
+        defaults.install_shipped_procedures(using="default")
+    assert get_procedure_in_force("assembly", TODAY).posting_days == 15
     local = {
         "code": "assembly",
         "starts_on": later(days=1).date(),
@@ -106,18 +110,18 @@ def test_meetings_keep_their_rules_through_an_upgrade_and_a_local_change(town):
         "now": NOW,
     }
     with pytest.raises(Refusal, match="只能定得更严"):
-        set_procedure(figures={"notice_days": 9}, **local)
-    assert set_procedure(figures={"notice_days": 11}, **local).source("notice_days") == local["source"]
+        create_procedure_version(figures={"notice_days": 9}, **local)
+    assert create_procedure_version(figures={"notice_days": 11}, **local).source("notice_days") == local["source"]
     sitting.open().resolve()
-    assert queries.state(sitting.row).procedure == old
+    assert queries.load_meeting_state(sitting.row).procedure == old
 
 
 def test_a_committee_member_is_offered_once_and_counts(town):
     sitting = Sitting(town.gh, "delegates", "representative", 4)
     [comer] = comers("俞主任", sitting.row, town.secretary, NOW)
-    actions.sign_in(office=comer.office, **sitting.how)
-    state = queries.state(sitting.row)
-    assert quorum_at(state.procedure, state, NOW).counted == 1
+    actions.sign_in_attendee(office=comer.office, **sitting.how)
+    state = queries.load_meeting_state(sitting.row)
+    assert compute_headcount_at(state.procedure, state, NOW).counted == 1
 
 
 @pytest.mark.parametrize(
@@ -125,7 +129,7 @@ def test_a_committee_member_is_offered_once_and_counts(town):
     [(9, {}, "wanted"), (10, {}, "noticed"), (1, {"urgent": "围墙要倒"}, "noticed"), (9, {"posted": "on"}, "noticed")],
 )
 def test_an_assembly_called_too_late_is_not_announced(town, days, more, state):
-    row = actions.open_meeting(procedure="assembly", title="年会", place=town.gh, **ACTING)
+    row = actions.create_meeting(procedure="assembly", title="年会", place=town.gh, **ACTING)
     typed = {
         "way": "assembly",
         "title": "年会",
@@ -141,11 +145,11 @@ def test_an_assembly_called_too_late_is_not_announced(town, days, more, state):
 
 def test_a_mistyped_local_figure_or_day_is_corrected_until_a_meeting_follows_it(town):
     local = {"code": "assembly", "source": "省办法", "by": viewer("office", town.street), "now": NOW}
-    set_procedure(figures={"notice_days": 51}, starts_on=TODAY + timedelta(3650), **local)
-    set_procedure(figures={}, starts_on=TODAY, **local)
-    set_procedure(figures={"notice_days": 15}, starts_on=TODAY, **local)
-    assert [procedure_on("assembly", TODAY + timedelta(n)).notice_days for n in (-1, 0, 4000)] == [10, 15, 15]
-    assert [one.code for one in queries.procedures(TODAY)].count("assembly") == 1
+    create_procedure_version(figures={"notice_days": 51}, starts_on=TODAY + timedelta(3650), **local)
+    create_procedure_version(figures={}, starts_on=TODAY, **local)
+    create_procedure_version(figures={"notice_days": 15}, starts_on=TODAY, **local)
+    assert [get_procedure_in_force("assembly", TODAY + timedelta(n)).notice_days for n in (-1, 0, 4000)] == [10, 15, 15]
+    assert [one.code for one in queries.list_procedures_in_force(TODAY)].count("assembly") == 1
     Sitting(town.gh, "assembly", "resident", 1)
     with pytest.raises(Refusal, match="更晚的日子"):
-        set_procedure(figures={"notice_days": 12}, starts_on=TODAY, **local)
+        create_procedure_version(figures={"notice_days": 12}, starts_on=TODAY, **local)

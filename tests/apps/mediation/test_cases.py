@@ -14,7 +14,7 @@ from mulin.apps.mediation.models import Case, Party
 from mulin.core.meetings import actions as meetings
 from mulin.core.notifications.models import Notification
 from mulin.core.people import personal_data
-from mulin.core.people.actions import mark_left, stay
+from mulin.core.people.actions import record_departure, undo_departure
 from mulin.core.records import checks, owed
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
@@ -30,7 +30,7 @@ DUE = TODAY + timedelta(days=20)
 @pytest.fixture
 def town(db):
     yield build()
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.fixture
@@ -53,7 +53,7 @@ def drafted(how, answer="private"):
 
 
 def due(how):
-    return [task.due for task in owed.waiting(how["by"], now=NOW) if task.kind.name == "mediation.next"]
+    return [task.due for task in owed.list_open_tasks(how["by"], now=NOW) if task.kind.name == "mediation.next"]
 
 
 def test_the_file_closes_only_after_each_party_has_a_copy(how, wang):
@@ -72,7 +72,7 @@ def test_the_file_closes_only_after_each_party_has_a_copy(how, wang):
     assert not due(how)
     assert Notification.objects.filter(person=wang, text__contains="司法确认").count() == 1
     assert not Entry.objects.filter(payload__regex="王桂芳|漏水|防水|老和").exists()
-    assert personal_data.find("mediation").erase(wang, how["by"], NOW).kept
+    assert personal_data.find_personal_data_store("mediation").erase(wang, how["by"], NOW).kept
     assert queries.read(**how).get_latest_note("terms") == "重做防水"
 
 
@@ -106,7 +106,7 @@ def test_a_party_reads_and_answers_only_her_own_part(town, how, wang):
         actions.answer(party=2, answer="no", **own)
     actions.answer(party=1, answer="no", **own)
     assert list(paper.offered(queries.read(**own))) == ["ending"]
-    assert personal_data.find("mediation").erase(wang, how["by"], NOW).gone == 1
+    assert personal_data.find_personal_data_store("mediation").erase(wang, how["by"], NOW).gone == 1
     assert not queries.read(**how).get_latest_note("dispute")
 
 
@@ -124,39 +124,43 @@ def test_a_public_sitting_needs_and_follows_everybodys_yes(how):
         actions.sit_in_public(**how)
     drafted(how, "public")
     actions.sit_in_public(**how)
-    meetings.call(number=Case.objects.get().meeting.thread.number, starts_at=later(days=2), room="二楼", **ACTING)
+    meetings.call_meeting(
+        number=Case.objects.get().meeting.thread.number, starts_at=later(days=2), room="二楼", **ACTING
+    )
     actions.answer(party=2, answer="private", **how)
     assert Case.objects.get().meeting.state == "cancelled"
 
 
 def test_when_a_party_is_gone_the_mediator_has_a_task_and_the_other_is_warned_of_the_sitting(town, wang):
     def tasks():
-        return [task.text for task in owed.waiting(town.secretary, now=NOW, only="mediation.gone")]
+        return [task.text for task in owed.list_open_tasks(town.secretary, now=NOW, only="mediation.gone")]
 
     li, acting = person("李建国", town.door, phone="00000001002"), {"by": town.secretary, "now": NOW}
     case = actions.open_case(place=town.gh, first=wang, second=li, text="楼上漏水", mediator="老和", **acting)
     how = {"number": case.thread.number, **acting}
     drafted(how, "public")
     actions.sit_in_public(**how)
-    meetings.call(number=Case.objects.get().meeting.thread.number, starts_at=later(days=2), room="二楼", **ACTING)
+    meetings.call_meeting(
+        number=Case.objects.get().meeting.thread.number, starts_at=later(days=2), room="二楼", **ACTING
+    )
     ring(wang, NOW)
     assert tasks() == []
-    mark_left(person=li, died=True, **acting)
+    record_departure(person=li, died=True, **acting)
     assert tasks() == [how["number"]]
     (warning,) = ring(wang, NOW)
     assert warning.endswith("的会可能开不成。去以前请先打电话问社区。")
-    stay(person=li, **acting)
+    undo_departure(person=li, **acting)
     assert (tasks(), ring(wang, NOW)) == ([], ["先前说会可能开不成，是通知错了。请以会议的通知为准。"])
-    mark_left(person=li, **acting)
+    record_departure(person=li, **acting)
     assert tasks() == [how["number"]]
     actions.note_session(on=TODAY, text="电话里说还来", **how | {"now": later(hours=1)})
     assert tasks() == []
 
 
 def test_a_mediation_meeting_leads_to_its_file(town, wang):
-    number = meetings.open_meeting(procedure="mediation", title="协调", place=town.gh, **ACTING).thread.number
+    number = meetings.create_meeting(procedure="mediation", title="协调", place=town.gh, **ACTING).thread.number
     with pytest.raises(Refusal, match="各方都同意"):
-        meetings.call(number=number, starts_at=later(days=2), room="二楼", **ACTING)
+        meetings.call_meeting(number=number, starts_at=later(days=2), room="二楼", **ACTING)
     secretary, address = client("secretary", town.gh), f"/desk/mediation/new/?meeting={number}"
     assert address in secretary.get(f"/desk/meetings/{number}/call/").text
     typed = {"first": "王桂芳", "second": "王桂芳", "text": "漏水", "mediator": "老和", "place": town.gh.path}
@@ -165,7 +169,7 @@ def test_a_mediation_meeting_leads_to_its_file(town, wang):
     assert [(one.person, one.name) for one in Party.objects.all()] == [(wang, "王桂芳"), (None, "装修公司")]
     for party in (1, 2):
         secretary.post(case, {"do": "party_answered", "party": party, "answer": "public"})
-    meetings.call(number=number, starts_at=later(days=2), room="二楼", **ACTING)
+    meetings.call_meeting(number=number, starts_at=later(days=2), room="二楼", **ACTING)
 
 
 def test_a_party_is_led_to_her_case_while_it_runs(town, how, wang):
@@ -218,7 +222,7 @@ def test_an_outsider_with_a_telephone_is_asked_and_hears_of_a_moved_sitting(town
     actions.sit_in_public(**how)
     how["number"] = Case.objects.get().meeting.thread.number
     for place in ("二楼", "三楼"):
-        meetings.call(starts_at=now + timedelta(days=9), room=place, **how)
+        meetings.call_meeting(starts_at=now + timedelta(days=9), room=place, **how)
         assert f"在{place}开“协调会”" in ring(party.person, now)[-1]
 
 
@@ -245,9 +249,9 @@ def test_a_party_without_a_telephone_is_a_task_when_the_sitting_moves_and_become
     sitting = how | {"number": Case.objects.get().meeting.thread.number}
     for place in ("二楼", "三楼"):
         ring_everybody(NOW)
-        meetings.call(starts_at=NOW + timedelta(days=9), room=place, **sitting)
+        meetings.call_meeting(starts_at=NOW + timedelta(days=9), room=place, **sitting)
         assert f"在{place}开“协调会”" in dict(read_call_list(town.secretary, NOW))["装修公司"]
-    tasks = owed.waiting(town.secretary, now=NOW, only="notifications.unreachable")
+    tasks = owed.list_open_tasks(town.secretary, now=NOW, only="notifications.unreachable")
     assert [task.text for task in tasks] == [""]
     assert not Notification.objects.filter(text__contains="装修公司").exists()
     assert Party.objects.get(order=2).person is None

@@ -14,12 +14,12 @@ from mulin.apps.nearby.actions import coming, errands, facilities, marks, report
 from mulin.apps.nearby.actions.facilities import Facts, version
 from mulin.apps.nearby.models import HomeService, Report
 from mulin.apps.nearby.queries import circle
-from mulin.core.gate import PASSER_BY
+from mulin.core.gate import ANONYMOUS
 from mulin.core.people import personal_data
 from mulin.core.places.models import Facility, Place
-from mulin.core.places.walking import ground
+from mulin.core.places.walking import load_walking_map
 from mulin.core.records.models import Entry, Thread
-from mulin.core.records.writing import lines_of
+from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Changed, Refusal
 from tests import town
 from tests.world import NOON, World, build, later
@@ -38,14 +38,14 @@ def world() -> World:
 
 
 def minutes(need: str, pace: str = "old", days: int = 0) -> int | None:
-    known = ground(later(days=days))
+    known = load_walking_map(later(days=days))
     assert known
     found = circle.nearest(circle.answer(known, pace), known.number["BG/GH/3/"])
     return next((one.minutes for one in found if one.need.code == need and one.facility), None)
 
 
 def told() -> list[str]:
-    return [entry_text.tell(line)[0] for line in lines_of(Thread.objects.get(kind="circle"))]
+    return [entry_text.tell(line)[0] for line in load_thread_entries(Thread.objects.get(kind="circle"))]
 
 
 def findings() -> list[str]:
@@ -78,7 +78,7 @@ def test_what_cannot_be_kept_is_refused_and_nothing_is_written(world: World, wro
 
 def test_the_map_is_changed_by_those_who_work_there(world: World) -> None:
     shop = Facility.objects.get(need="market")
-    for by in (world.stranger, PASSER_BY, world.unit):
+    for by in (world.stranger, ANONYMOUS, world.unit):
         with pytest.raises(Http404):
             facilities.close_facility(facility=shop, by=by, now=NOON)
         with pytest.raises(Http404):
@@ -106,8 +106,8 @@ def test_what_is_marked_on_the_ways_counts_at_once_and_can_be_taken_off(world: W
 def test_what_somebody_noticed_is_looked_at_and_her_words_go(world: World) -> None:
     shop = Facility.objects.get(need="market")
     for _twice in range(2):
-        reports.report(facility=shop, what="closed", words="", by=PASSER_BY, now=NOON)
-    reports.report(facility=shop, what="hours", words="中午也关门", by=PASSER_BY, now=NOON)
+        reports.report(facility=shop, what="closed", words="", by=ANONYMOUS, now=NOON)
+    reports.report(facility=shop, what="hours", words="中午也关门", by=ANONYMOUS, now=NOON)
     assert Report.objects.count() == 2
     with pytest.raises(Http404):
         reports.looked(facility=shop, right=True, by=world.stranger, now=NOON)
@@ -136,7 +136,7 @@ def test_who_comes_to_the_house_is_found_and_forgotten_by_her_number(world: Worl
         by=world.worker,
         now=NOON,
     )
-    part = personal_data.find("nearby")
+    part = personal_data.find_personal_data_store("nearby")
     assert part
     assert [line.text for line in part.lines(world.wang)] == ["王师傅：理发"]
     assert part.erase(world.wang, world.clerk, NOON).gone == 1
@@ -146,6 +146,6 @@ def test_who_comes_to_the_house_is_found_and_forgotten_by_her_number(world: Worl
 
 def test_a_year_ago_there_was_less(world: World) -> None:
     facilities.add_facility(said=SHOP, by=world.worker, now=NOON)
-    before = ground(NOON, day=NOON.date() - timedelta(days=1))
+    before = load_walking_map(NOON, day=NOON.date() - timedelta(days=1))
     assert before
     assert "新菜店" not in {row.name for row in before.facilities}

@@ -11,7 +11,7 @@ from django.urls import reverse
 from mulin.apps.nearby.queries import circle
 from mulin.apps.nearby.rules.directions import told
 from mulin.core.places.models import Place
-from mulin.core.places.walking import Ground, ground
+from mulin.core.places.walking import WalkingMap, load_walking_map
 from tests import town
 from tests.queries import no_query_per_row
 from tests.world import NOON, build
@@ -24,8 +24,8 @@ def home() -> Place:
     return town.build(build().gh)
 
 
-def here() -> Ground:
-    found = ground(NOON)
+def here() -> WalkingMap:
+    found = load_walking_map(NOON)
     assert found
     return found
 

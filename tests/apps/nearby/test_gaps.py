@@ -11,7 +11,7 @@ from mulin.apps.nearby.queries.circle import Answer
 from mulin.apps.nearby.queries.gaps import gaps, lacks
 from mulin.apps.nearby.queries.standing import by_community, reached, within
 from mulin.core.places import walking
-from mulin.core.places.walking import ground
+from mulin.core.places.walking import load_walking_map
 from tests import town
 from tests.world import NOON, build
 
@@ -23,7 +23,7 @@ def known() -> Answer:
     """Building 3 with two people; the pharmacy up the stairs lies 125 m away for a bird."""
     cache.clear()
     town.build(build().gh)
-    found = ground(NOON)
+    found = load_walking_map(NOON)
     assert found
     return circle.answer(found, "wheelchair")
 
@@ -59,8 +59,8 @@ def test_what_a_gate_promises_is_what_it_brings(known: Answer) -> None:
     walking.WayEdit.objects.create(
         kind="path", place_path="BG/GH/", points=str(course), source="试", starts_on=NOON.date(), set_at=NOON
     )
-    walking.changed()
-    after = ground(NOON)
+    walking.invalidate_walking_map()
+    after = load_walking_map(NOON)
     assert after
     again = circle.answer(after, "wheelchair")
     served = [need.code for need in after.needs].index("pharmacy")

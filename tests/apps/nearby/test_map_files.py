@@ -19,7 +19,7 @@ from django.utils import timezone
 
 from mulin.apps.nearby.models import MapFile
 from mulin.core import storage
-from mulin.core.jobs.running import run_one
+from mulin.core.jobs.running import run_next_job
 from mulin.core.places import walking
 from mulin.core.places.models import Place, Survey
 from mulin.core.records import checks
@@ -50,7 +50,7 @@ def world() -> World:
     cache.clear()
     made = build()
     Place.objects.update(lat_e7=None, lon_e7=None)
-    walking.changed()
+    walking.invalidate_walking_map()
     return made
 
 
@@ -60,7 +60,7 @@ def office(world: World) -> Client:
 
 
 def work() -> None:
-    while run_one(timezone.now):
+    while run_next_job(timezone.now):
         pass
 
 
@@ -76,21 +76,21 @@ def address() -> str:
 
 
 def list_roads() -> list[str]:
-    raw = walking.unpack(bytes(MapFile.objects.latest("pk").data))
+    raw = walking.deserialize_walking_network(bytes(MapFile.objects.latest("pk").data))
     return [raw.names[at] for at in raw.name]
 
 
 def test_a_map_counts_only_after_its_preview_and_can_be_taken_back(office: Client) -> None:
     assert "/jobs/" in upload(office, SMALL)["Location"]
-    assert ("东湖路" in office.get(address()).text, walking.ground(timezone.now())) == (True, None)
+    assert ("东湖路" in office.get(address()).text, walking.load_walking_map(timezone.now())) == (True, None)
     assert office.post(address(), {"do": "adopt", "seen": "0"}).status_code == 422, "not the preview she saw"
     for _press in range(2):
         assert office.post(address(), {"do": "adopt", "seen": "1"}).status_code == 302
-    assert walking.ground(timezone.now()).credit == "© OpenStreetMap contributors"
+    assert walking.load_walking_map(timezone.now()).credit == "© OpenStreetMap contributors"
     taken_back = {"do": "take_back", "seen": Survey.objects.get().pk}
     assert [office.post(reverse("nearby:maps"), taken_back).status_code for _press in range(2)] == [302, 422]
-    assert walking.ground(timezone.now()) is None
-    assert not list(checks.findings())
+    assert walking.load_walking_map(timezone.now()) is None
+    assert not list(checks.run_integrity_checks())
 
 
 def test_a_map_from_the_command_line_can_be_taken_back_and_adopted_again(office: Client) -> None:
@@ -179,7 +179,7 @@ def test_the_file_goes_after_a_day_and_the_preview_stays(office: Client) -> None
     name = MapFile.objects.get().stored_as
     now = storage.list_files(name)[0].modified
     staging.sweep(now=now + timedelta(hours=23))
-    assert storage.read(name) == SMALL
+    assert storage.read_file(name) == SMALL
     staging.sweep(now=now + timedelta(hours=25))
     assert "请重新上传" in office.post(address(), {"do": "clip", "radius_km": "5"}).text
     assert "东湖路" in office.get(address()).text

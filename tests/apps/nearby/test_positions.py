@@ -25,7 +25,7 @@ def worker() -> Client:
     town.survey()
     Place.objects.filter(kind=Kind.BUILDING).update(lat_e7=None, lon_e7=None)
     Facility.objects.create(need="library", name="书屋", place_path="BG/GH/", source="看过", starts_on="2020-01-01")
-    walking.changed()
+    walking.invalidate_walking_map()
     return signed_in("gh-worker", "worker", world.gh)
 
 
@@ -47,7 +47,7 @@ def test_one_after_another_by_pointing(worker: Client) -> None:
     assert "样走十分钟就到" in Client().get(reverse("nearby:building", args=[home.uuid])).text
     worker.post(address(library), VIEW | {"points": pin, "clear": "1"})
     assert Facility.objects.get().point is None
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_the_keyboard_moves_the_pin(worker: Client) -> None:

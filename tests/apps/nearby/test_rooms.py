@@ -16,10 +16,10 @@ from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries.study import holds, told
 from mulin.apps.nearby.rules.rooms import FIRST, LEFT_OUT, MAY, ROOMS, SLOTS, WANTED, Centre
 from mulin.apps.surveys.rules.questions import Question
-from mulin.core.jobs.running import run_one
+from mulin.core.jobs.running import run_next_job
 from mulin.core.people.models import Household, Person
 from mulin.core.places import walking
-from mulin.core.records.writing import lines_of
+from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 from tests import town
 from tests.apps.surveys.surveys import QUESTIONS, finished
@@ -47,13 +47,13 @@ def world() -> World:
             )
             for year in born
         )  # fmt: skip
-    walking.changed()
+    walking.invalidate_walking_map()
     return made
 
 
 def worked_out(world: World, asked: Centre) -> Study:
     study = siting.ask_rooms(asked=asked, place=world.gh, by=world.worker, now=NOON)
-    job = run_one(lambda: NOON)
+    job = run_next_job(lambda: NOON)
     assert job
     assert (job.state, job.failure) == ("done", "")
     study.refresh_from_db()
@@ -72,7 +72,9 @@ def test_rooms_take_turns_and_seat_those_who_can_walk_there(world: World) -> Non
     assert {("canteen", 0), ("dancing", 2)} <= in_the_hall
     page = told(study, NOON, everybody=True)
     assert len(page["walls"][0]["slots"]) == len(SLOTS)
-    assert [entry_text.tell(line)[0] for line in lines_of(study.thread)][1] == "算好了中心里放什么，并且证明没有更好的"
+    assert [entry_text.tell(line)[0] for line in load_thread_entries(study.thread)][
+        1
+    ] == "算好了中心里放什么，并且证明没有更好的"
 
 
 @pytest.mark.django_db
@@ -93,7 +95,7 @@ def test_what_does_not_fit_is_said_in_words(world: World) -> None:
         siting.ask_rooms(asked=Centre(500, HERE, ()), place=world.gh, by=world.worker, now=NOON)
     everything = tuple((code, FIRST) for code in ROOMS)
     siting.ask_rooms(asked=Centre(200, HERE, everything), place=world.gh, by=world.worker, now=NOON)
-    job = run_one(lambda: NOON)
+    job = run_next_job(lambda: NOON)
     assert job
     assert job.refused
     assert "放不下" in job.failure
@@ -118,7 +120,7 @@ def test_from_the_form_to_the_sheet_that_residents_read(world: World, client: Cl
     at = f"{HERE[0] / 1e7:.7f},{HERE[1] / 1e7:.7f}"
     answer = office.post(reverse("nearby:new_centre"), {**sent, **wishes, "points": at})
     assert answer.status_code == 302
-    run_one(timezone.now)
+    run_next_job(timezone.now)
     number = Study.objects.get().thread.number
     assert "哪间房什么时候做什么" in office.get(reverse("nearby:study", args=[number])).content.decode()
     sheet = reverse("nearby:dossier", args=[number])

@@ -19,13 +19,13 @@ from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries.moving import moved
 from mulin.apps.nearby.queries.proof import Task, code, holds, pack
 from mulin.apps.nearby.rules.siting import AIMS, FAR, STEPS, WITHIN, Question
-from mulin.core.gate import PASSER_BY
-from mulin.core.jobs.running import run_one
-from mulin.core.meetings.actions import open_meeting
+from mulin.core.gate import ANONYMOUS
+from mulin.core.jobs.running import run_next_job
+from mulin.core.meetings.actions import create_meeting
 from mulin.core.people.models import Household, Person
 from mulin.core.places import walking
 from mulin.core.places.models import Facility
-from mulin.core.records.writing import lines_of
+from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 from tests import town
 from tests.browsers import signed_in
@@ -48,14 +48,14 @@ def world() -> World:
                 name="某人", name_key="某人", household=household, place=home,
                 place_path=home.path, birth_year=1950, added_at=NOON,
             )  # fmt: skip
-    walking.changed()
+    walking.invalidate_walking_map()
     return made
 
 
 def worked_out(world: World, asked: Question) -> Study:
     """Asked by the worker and done by the job."""
     study = siting.ask(asked=asked, place=world.gh, by=world.worker, now=NOON)
-    job = run_one(lambda: NOON)
+    job = run_next_job(lambda: NOON)
     assert job
     assert job.state == "done"
     study.refresh_from_db()
@@ -93,7 +93,7 @@ def test_the_new_canteen_stands_in_the_middle_of_those_without_one(world: World,
     study = worked_out(world, Question("canteen", aim=aim, who="old"))
     assert f'"near":"BG/GH/{best}/"' in study.answer
     assert '"proven":true' in study.answer
-    assert [entry_text.tell(line)[0] for line in lines_of(study.thread)] == [
+    assert [entry_text.tell(line)[0] for line in load_thread_entries(study.thread)] == [
         "问了一件事：1 处新的放在哪里好",
         "算好了放在哪里，并且证明没有更好的",
     ]
@@ -130,7 +130,7 @@ def test_what_cannot_be_asked_is_refused_at_once(world: World, wrong: Question) 
 @pytest.mark.django_db
 def test_a_point_that_no_way_leads_to_ends_with_a_sentence(world: World) -> None:
     siting.ask(asked=Question("canteen", only=("1300000000,300000000",)), place=world.gh, by=world.worker, now=NOON)
-    job = run_one(lambda: NOON)
+    job = run_next_job(lambda: NOON)
     assert job
     assert (job.state, job.refused) == ("failed", True)
     assert "接在路上" in job.failure
@@ -142,12 +142,12 @@ def test_residents_see_it_once_it_is_shown(world: World, client: Client) -> None
     number = study.thread.number
     page = reverse("nearby:dossier", args=[number])
     assert client.get(page).status_code == 404
-    for by in (world.stranger, PASSER_BY, world.worker):  # a worker asks; who calls meetings shows
+    for by in (world.stranger, ANONYMOUS, world.worker):  # a worker asks; who calls meetings shows
         with pytest.raises(Http404):
             siting.show(number=number, by=by, now=later(days=1))
     for _twice in range(2):
         siting.show(number=number, by=world.clerk, now=later(days=1))
-    assert len(lines_of(study.thread)) == 3
+    assert len(load_thread_entries(study.thread)) == 3
     shown = client.get(page, {"check": "1"}).content.decode()
     assert study.code in shown
     assert "证明成立" in shown
@@ -179,7 +179,7 @@ def test_a_meeting_takes_it_up_by_its_number(world: World) -> None:
     study = worked_out(world, Question("canteen"))
     number = study.thread.number
     client = signed_in("office-1", "office", world.street)
-    meeting = open_meeting(title="食堂放哪里", kind="council", place=world.gh, by=world.clerk, now=NOON)
+    meeting = create_meeting(title="食堂放哪里", kind="council", place=world.gh, by=world.clerk, now=NOON)
     sent = {"meeting": meeting.thread.number}
     client.post(reverse("nearby:study_agenda", args=[number]), sent)
     assert not meeting.agenda.exists(), "residents could not read it"
@@ -207,7 +207,7 @@ def test_what_moves_away_is_not_counted_on(world: World) -> None:
 
 @pytest.mark.django_db
 def test_a_site_put_elsewhere_by_hand_gives_what_asking_for_it_gives(world: World) -> None:
-    study, known = worked_out(world, Question("canteen", who="old")), walking.ground(NOON)
+    study, known = worked_out(world, Question("canteen", who="old")), walking.load_walking_map(NOON)
     assert known
     at = town.at(1300)
     spot = at["lon_e7"], at["lat_e7"]

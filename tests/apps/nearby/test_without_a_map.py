@@ -12,7 +12,7 @@ from django.utils import timezone
 
 from mulin.core.gate import SYSTEM
 from mulin.core.places import bookings, walking
-from mulin.core.places.actions import place_on_map
+from mulin.core.places.actions import set_place_location
 from mulin.core.places.models import Facility, Place
 from mulin.core.records import checks
 from tests import town
@@ -26,7 +26,7 @@ READING_ROOM = {"need": "library", "name": "桂花书屋", "community": "GH", "s
 @pytest.fixture
 def world() -> World:
     cache.clear()
-    walking.changed()
+    walking.invalidate_walking_map()
     return build()
 
 
@@ -61,7 +61,7 @@ def test_every_link_opens_while_nothing_is_placed(world: World, mapped: bool) ->
     office = signed_in("office-1", "office", world.street)
     if mapped:
         town.survey()
-        walking.changed()
+        walking.invalidate_walking_map()
     row = add(office, hours="每天 9:00-17:00")
     starts = [reverse("nearby:overview"), reverse("nearby:standing"), reverse("nearby:gaps", args=["market"])]
     starts += [reverse("nearby:gap", args=["market", world.gh.uuid]), house("building"), house("way", "market")]
@@ -81,7 +81,7 @@ def test_hours_and_papers_are_kept_without_a_map(worker: Client) -> None:
     for url in (reverse("nearby:where") + "?community=GH", house("building"), house("sheet")):
         page = Client().get(url).text
         assert ("桂花书屋" in page, "街道办可以补上" in page, "分钟" in page) == (True, True, False)
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_an_edit_without_a_map_keeps_the_point(worker: Client) -> None:
@@ -107,9 +107,9 @@ def test_a_building_gets_its_minutes_as_soon_as_it_is_placed(world: World) -> No
     town.build(world.gh)
     home, now = Place.objects.get(path="BG/GH/3/"), timezone.now()
     assert "样走十分钟就到" in Client().get(house("building")).text
-    place_on_map(place=home, lat_e7=None, lon_e7=None, by=SYSTEM, now=now)
+    set_place_location(place=home, lat_e7=None, lon_e7=None, by=SYSTEM, now=now)
     assert "这幢楼还没有标到地图上" in Client().get(house("building")).text
-    place_on_map(place=home, **town.at(500, 3000), by=SYSTEM, now=now)
+    set_place_location(place=home, **town.at(500, 3000), by=SYSTEM, now=now)
     page = Client().get(house("building")).text
     assert ("还没有画进地图" in page, "一样也走不到" in page) == (True, False)
 
@@ -119,4 +119,4 @@ def test_other_rooms_are_offered_though_nobody_placed_them(world: World) -> None
         Facility.objects.create(need="activity", name="活动室", place_path=path, source="看过", starts_on="2020-01-01")
         for path in ("BG/YX/", "BG/GH/", "BG/GH/")
     )
-    assert bookings.free(NOON, later(hours=1), near=wanted) == [near, far]
+    assert bookings.list_free_rooms(NOON, later(hours=1), near=wanted) == [near, far]

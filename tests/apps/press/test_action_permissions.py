@@ -111,7 +111,7 @@ def test_praise(s: Scene) -> None:
 def lay_out(s: Scene, issue: Issue, permit: Permit) -> None:
     """The issue as its job leaves it, without the typesetting: one piece, with a photograph of a report."""
     thread = intake.record(words="灯坏了", channel="counter", place=s.world.gh, **s.system).voice.thread
-    file = attachments.keep(thread, photo(), role="after", now=s.now)
+    file = attachments.create_attachment(thread, photo(), role="after", now=s.now)
     shot = composing.Shot(str(file.uuid), "灯", "灯")
     piece = composing.Copy(key="a", section="", title="灯亮了", text=("好。",), photo=shot, page=1)
     issue.refresh_from_db()

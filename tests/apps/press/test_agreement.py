@@ -19,7 +19,11 @@ def test_praise_is_printed_with_what_became_of_the_matter(world: World) -> None:
     number = a_matter(world, "灯坏了", Speaker(person=world.wang))
     out(world, Wording("灯亮了", (Paragraph(f"见{number}。"), Count("delivered", "BG/", "2026-03-01", "2026-03-31"))))
     delivered(world, number, number, solved=False)
-    text = next(piece.text for piece in news.gather(news.Span("BG/", NOON, later(days=7))) if piece.title == "灯亮了")
+    text = next(
+        piece.text
+        for piece in news.collect_stories(news.NewsPeriod("BG/", NOON, later(days=7)))
+        if piece.title == "灯亮了"
+    )
     assert text[1].startswith("办完的承诺：1；没有解决、重新来过的次数：1")
     assert text[2].endswith("没有解决，重新来过。")
 

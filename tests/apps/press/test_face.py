@@ -38,9 +38,9 @@ def test_a_choice_is_told_in_the_register_and_made_once(world: World) -> None:
     assert chosen(world).version == row.version == 1
     assert chosen(world, hue=180).version == 2
     assert Entry.objects.filter(verb="face_chosen").count() == 2
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
     Identity.objects.update(hue=3)
-    assert [one.what for one in checks.findings()] == ["社区的样子和台账不一致"]
+    assert [one.what for one in checks.run_integrity_checks()] == ["社区的样子和台账不一致"]
 
 
 def test_who_saw_an_older_face_is_told(world: World) -> None:

@@ -25,7 +25,7 @@ from mulin.apps.press.rules.composing import Edit
 from mulin.core.jobs.models import Job
 from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Changed, Refusal
 from mulin.engines.typeset.newspaper import Photo as Shown
@@ -33,7 +33,7 @@ from mulin.engines.typeset.newspaper import without
 from tests.browsers import signed_in
 from tests.world import NOON, World, later, photo
 
-SHAPE = Shape(name="桂花报", day=local_day(NOON), pages=2)
+SHAPE = Shape(name="桂花报", day=to_local_date(NOON), pages=2)
 SAID = "三幢的灯坏了两个月，昨天换好了。物业的人爬上去看了三回，才找到是哪一根线。"
 
 
@@ -77,11 +77,11 @@ def test_what_was_published_stands_on_the_pages_and_is_printed_once(world: World
     assert seen in Entry.objects.get(verb="issue_printed").payload
     with pytest.raises(Refusal, match="已经出版"):
         change(world, issue, keys[0], Edit(out=True))
-    assert not [finding for finding in checks.findings() if "报纸" in finding.what]
+    assert not [finding for finding in checks.run_integrity_checks() if "报纸" in finding.what]
     (Path(settings.MEDIA_ROOT) / paper.path).write_bytes(b"%PDF- other %%EOF")
     paper.sha256 = "0" * 64
     paper.save(update_fields=["sha256"])
-    assert [finding for finding in checks.findings() if "报纸的文件" in finding.what]
+    assert [finding for finding in checks.run_integrity_checks() if "报纸的文件" in finding.what]
 
 
 def test_two_editors_on_one_issue_lose_nothing(world: World) -> None:
@@ -179,7 +179,7 @@ def test_who_takes_back_her_yes_is_in_no_newspaper_any_more(world: World) -> Non
     coming.refresh_from_db()
     assert not coming.fresh, "what was laid out with the photo is not printed"
     assert "楼道灯亮了" in {piece.heading for piece in laid(coming).pieces}
-    assert not [finding for finding in checks.findings() if "报纸" in finding.what]
+    assert not [finding for finding in checks.run_integrity_checks() if "报纸" in finding.what]
 
 
 def reds(issue: Issue) -> int:

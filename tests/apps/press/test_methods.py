@@ -18,7 +18,7 @@ from mulin.apps.press.queries import methods as queries
 from mulin.apps.press.rules.methods import Card
 from mulin.core.meetings.models import Meeting
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry, Thread
 from mulin.core.refusals import Changed, Refusal
 from tests.browsers import signed_in
@@ -27,7 +27,7 @@ from tests.world import NOON, World
 
 pytestmark = pytest.mark.django_db
 
-TODAY = local_day(NOON)
+TODAY = to_local_date(NOON)
 CARD = Card("居民听证会", "没有人听", ("贴图纸", "一条一条听"), "十五人", "一个晚上", "有回音", ("meetings",))
 
 
@@ -52,7 +52,7 @@ def learnt(world: World, original: Method) -> Method:
 
 
 def wrong() -> list[str]:
-    return [one.where for one in checks.findings() if "工作法" in one.what]
+    return [one.where for one in checks.run_integrity_checks() if "工作法" in one.what]
 
 
 def held(world: World, days: int) -> None:

@@ -16,7 +16,7 @@ from mulin.apps.press.rules.blocks import Paragraph
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.people import personal_data
-from mulin.core.people.actions.consents import give_consent, withdraw_consent
+from mulin.core.people.actions.consents import record_consent, withdraw_consent
 from mulin.core.records import checks, owed
 from mulin.core.refusals import Refusal
 from tests.world import NOON, World
@@ -38,11 +38,11 @@ def draft(world: World, voice: str) -> Article:
 
 
 def asked(world: World) -> bool:
-    return "press.praise" in {task.kind.name for task in owed.waiting(world.worker, now=NOON)}
+    return "press.praise" in {task.kind.name for task in owed.list_open_tasks(world.worker, now=NOON)}
 
 
 def test_only_her_yes_to_this_article_lets_it_out(world: World, draft: Article) -> None:
-    give_consent(person=world.li, purpose="news", wording="可以写到我", by=world.worker, now=NOON)
+    record_consent(person=world.li, purpose="news", wording="可以写到我", by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="还没有同意"):
         reviewing.send(uuid=draft.uuid, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="不能和别的文章互相改"):
@@ -66,7 +66,7 @@ def test_taking_the_yes_back_ends_it(world: World, draft: Article, days: int, en
     row = Article.objects.get()
     assert (row.state, row.thread.title) == (ends, "某某扫了一冬的雪")
     assert not row.revisions.filter(words__contains="李志强").exists()
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_she_is_not_asked_twice(world: World, voice: str, draft: Article) -> None:
@@ -84,7 +84,7 @@ def test_a_child_does_not_agree_alone_and_erasure_reaches_a_draft(world: World, 
     world.li.save()
     with pytest.raises(Refusal, match="监护人"):
         praising.agree(uuid=draft.uuid, by=world.worker, now=NOON)
-    part = personal_data.find("press")
+    part = personal_data.find_personal_data_store("press")
     assert part
     assert part.erase(world.li, world.clerk, NOON).gone == 1
     assert "李志强" not in Article.objects.get().words

@@ -13,18 +13,20 @@ from mulin.apps.press.queries.articles import published
 from mulin.apps.press.rules.composing import Edit
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.press import test_issues as paper
 from tests.apps.press.test_writing import SAID, begun, out, wrong
 from tests.world import NOON, World, later, photo
 
-TODAY = [("press.unreviewed", local_day(NOON))]
+TODAY = [("press.unreviewed", to_local_date(NOON))]
 
 
 def tasks(viewer: Viewer) -> list[tuple[str, date]]:
     return [
-        (task.kind.name, task.due) for task in owed.waiting(viewer, now=NOON) if task.kind.name.startswith("press.")
+        (task.kind.name, task.due)
+        for task in owed.list_open_tasks(viewer, now=NOON)
+        if task.kind.name.startswith("press.")
     ]
 
 

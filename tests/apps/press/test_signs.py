@@ -48,7 +48,7 @@ def test_the_arrow_the_minutes_and_the_steps_are_those_of_the_walk(street: World
 
 def test_a_place_without_a_step_on_the_way_bears_the_mark(street: World) -> None:
     Facility.objects.filter(need="clinic").update(step_free="yes")
-    walking.changed()
+    walking.invalidate_walking_map()
     said = {arrow.need: arrow.step_free for arrow in planned(street).printed}
     assert (said["clinic"], said["market"]) == ("yes", "")
 
@@ -59,7 +59,7 @@ def test_a_sign_that_has_become_wrong_is_listed_until_a_new_one_hangs(street: Wo
     assert not wrong_ones(every, NOON)
     close_facility(facility=Facility.objects.get(need="market"), by=SYSTEM, now=NOON)
     Facility.objects.filter(need="clinic").update(lon_e7=town.at(900)["lon_e7"])
-    walking.changed()
+    walking.invalidate_walking_map()
     reasons = " ".join(wrong_ones(every, LATER)[0].reasons)
     assert "桂花菜场走不到了，或者不在了" in reasons
     assert "牌上写的是" in reasons
@@ -71,7 +71,7 @@ def test_a_sign_that_has_become_wrong_is_listed_until_a_new_one_hangs(street: Wo
 def test_a_change_elsewhere_makes_no_sign_wrong(street: World) -> None:
     signs.put_up(sign=planned(street), by=street.worker, now=NOON)
     town.facility("bus", "远处的车站", 2900)
-    walking.changed()
+    walking.invalidate_walking_map()
     assert not wrong_ones(Sign.objects.all(), NOON)
 
 

@@ -25,12 +25,12 @@ def test_it_leaves_the_web_and_comes_out_again_under_its_number(world: World) ->
         printing.take_back(**how | {"now": later(days=2, minutes=10)})
     back = printing.take_back(**how)
     assert Client().get("/newspaper/GH/1/").status_code == 404
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
     with pytest.raises(Changed):
         printing.print_issue(version=proof.version, **how)
     again = printing.print_issue(version=back.version, **how)
     assert (again.number, again.outputs.get(kind="paper").file.sha256) == (1, paper.sha256)
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
     issues.begin(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=2))
     with pytest.raises(Refusal, match="下一期"):
         printing.take_back(**how)

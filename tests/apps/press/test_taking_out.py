@@ -19,9 +19,9 @@ from mulin.apps.timebank.actions import claims
 from mulin.apps.voice.actions import answering
 from mulin.apps.voice.models import Commitment
 from mulin.core.jobs.models import Job
-from mulin.core.people.actions.consents import give_consent, withdraw_consent
+from mulin.core.people.actions.consents import record_consent, withdraw_consent
 from mulin.core.records import attachments, checks
-from mulin.core.records.attachments import folder
+from mulin.core.records.attachments import get_media_folder
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import Refusal
 from mulin.engines.typeset import BadSheet
@@ -40,7 +40,7 @@ def printed(world: World) -> Issue:
 
 def on_paper(issue: Issue) -> list[str]:
     """The text of the paper and of the large print, without blanks."""
-    files = [folder() / issue.outputs.get(kind=kind).file.path for kind in ("paper", "large")]
+    files = [get_media_folder() / issue.outputs.get(kind=kind).file.path for kind in ("paper", "large")]
     return ["".join(text_of(file.read_bytes()).split()) for file in files]
 
 
@@ -69,7 +69,7 @@ def test_caption_and_name_leave_every_edition(world: World) -> None:
     versions = Revision.objects.values_list("words", flat=True)
     for text in (*on_paper(issue), *(Client().get(page).text for page in pages), *versions):
         assert [words in text for words in ("王桂芳", "笑得真开心", "三幢的灯")] == [False, False, True]
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_the_files_go_even_when_the_issue_cannot_be_set_anew(world: World) -> None:
@@ -79,7 +79,7 @@ def test_the_files_go_even_when_the_issue_cannot_be_set_anew(world: World) -> No
         withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=later(days=4))
     assert (issue.outputs.count(), issue.pictures.count()) == (0, 0)
     assert "某某家的灯" in Client().get("/newspaper/GH/1/").text
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
     pages = Job.objects.get(kind=taking_out.JOB).asked["pages"]
     for _again in range(2):
         taking_out.reprint(uuid=issue.uuid, pages=pages, now=later(days=4))
@@ -88,7 +88,7 @@ def test_the_files_go_even_when_the_issue_cannot_be_set_anew(world: World) -> No
 
 def test_a_helper_takes_her_name_out_of_the_thanks(world: World) -> None:
     claims.approve(row=confirmed(world), by=world.colleague, now=later(hours=30))
-    give_consent(person=world.li, purpose="news", wording="可以写到我", by=world.worker, now=NOON)
+    record_consent(person=world.li, purpose="news", wording="可以写到我", by=world.worker, now=NOON)
     issue = begun(world)
     issues.lay_out(uuid=issue.uuid, version=1, now=later(days=2))
     printing.print_issue(uuid=issue.uuid, version=1, by=world.clerk, now=later(days=2))
@@ -101,7 +101,9 @@ def test_a_public_copy_of_her_photo_goes_with_it(world: World) -> None:
     pictured(world)
     thread = Photo.objects.get().article.thread
     _copy, other = (
-        attachments.keep(thread, photo(colour, (900, 600)), role="after", audience=Attachment.PUBLIC, now=NOON)
+        attachments.create_attachment(
+            thread, photo(colour, (900, 600)), role="after", audience=Attachment.PUBLIC, now=NOON
+        )
         for colour in ("red", "blue")
     )
     withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=NOON)
@@ -132,4 +134,4 @@ def test_the_photo_of_a_matter_names_who_is_on_it_and_goes_with_her_consent(worl
     for text in (*on_paper(issue), Client().get("/newspaper/GH/1/").text):
         assert [words in text for words in ("王桂芳", "邻居在新灯下", "换好了")] == [False, False, True]
     assert not Attachment.objects.filter(role="after").exists()
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())

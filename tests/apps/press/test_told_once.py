@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 from mulin.apps.press.rules.composing import Edit, told_once
-from mulin.core.news import Piece
+from mulin.core.news import Story
 
-LAMP = Piece(key="matter:GH-1", number="GH-1", section="", title="灯", text=("修好了。" * 20,), weight=8)
-TALK = Piece(key="meeting:GH-2", number="GH-2", section="", title="谈灯", text=("谈了。" * 20,), about=("GH-1",))
-STORY = Piece(key="article:GH-3", number="GH-3", section="", title="灯亮了", text=("亮了。" * 20, "GH-1"))
+LAMP = Story(key="matter:GH-1", number="GH-1", section="", title="灯", text=("修好了。" * 20,), weight=8)
+TALK = Story(key="meeting:GH-2", number="GH-2", section="", title="谈灯", text=("谈了。" * 20,), about=("GH-1",))
+STORY = Story(key="article:GH-3", number="GH-3", section="", title="灯亮了", text=("亮了。" * 20, "GH-1"))
 
 
 def test_an_article_stands_for_the_matter_and_its_meeting() -> None:

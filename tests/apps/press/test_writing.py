@@ -17,7 +17,7 @@ from mulin.apps.press.queries.reading import known
 from mulin.apps.press.rules.blocks import Paragraph, Picture
 from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.records import checks, search
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import Changed, Refusal
 from tests.world import NOON, World, photo
@@ -37,7 +37,7 @@ def out(world: World, said: Wording = SAID) -> Article:
 
 
 def wrong() -> list[str]:
-    return [f"{one.where}: {one.what}" for one in checks.findings()]
+    return [f"{one.where}: {one.what}" for one in checks.run_integrity_checks()]
 
 
 def test_nobody_reads_it_before_somebody_else_looked_at_it(world: World) -> None:
@@ -56,7 +56,7 @@ def test_nobody_reads_it_before_somebody_else_looked_at_it(world: World) -> None
 
 
 def test_it_appears_on_its_day_and_leaves_the_lists_on_its_day(world: World) -> None:
-    row = begun(world, Wording("周五停水", SAID.blocks, kind="notice", until=local_day(NOON) + timedelta(days=3)))
+    row = begun(world, Wording("周五停水", SAID.blocks, kind="notice", until=to_local_date(NOON) + timedelta(days=3)))
     reviewing.send(uuid=row.uuid, by=world.worker, now=NOON)
     reviewing.approve(uuid=row.uuid, on=NOON + HOUR, by=world.clerk, now=NOON)
     assert reviewing.appear(now=NOON) == 0
@@ -88,8 +88,8 @@ def test_what_is_published_changes_only_in_the_open(world: World) -> None:
         writing.correct(uuid=row.uuid, said=right, correction=" ", based_on=1, by=world.clerk, now=NOON)
     why = "灯坏了三个月，不是两个月。"
     writing.correct(uuid=row.uuid, said=right, correction=why, based_on=1, by=world.clerk, now=NOON)
-    assert search.matching(Article.objects.all(), "article", "三个月").get() == row
-    assert not search.matching(Article.objects.all(), "article", "两个月").exists()
+    assert search.filter_by_search(Article.objects.all(), "article", "三个月").get() == row
+    assert not search.filter_by_search(Article.objects.all(), "article", "两个月").exists()
     assert not wrong()
     Article.objects.update(blocks='[{"is":"paragraph","text":"灯从来没有坏过。"}]')
     assert any("没有写更正" in line for line in wrong())
@@ -99,7 +99,7 @@ def test_a_withdrawn_article_is_in_no_list_and_is_not_found(world: World) -> Non
     row = out(world)
     reviewing.withdraw(uuid=row.uuid, why="写错了地方", by=world.clerk, now=NOON)
     assert not published("", NOON).exists()
-    assert not search.matching(Article.objects.all(), "article", "楼道灯").exists()
+    assert not search.filter_by_search(Article.objects.all(), "article", "楼道灯").exists()
     with pytest.raises(Refusal):
         reviewing.withdraw(uuid=row.uuid, why="写错了地方", by=world.clerk, now=NOON)
     assert not wrong()

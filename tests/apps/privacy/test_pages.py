@@ -37,7 +37,7 @@ def test_a_returned_sheet_waits_for_its_author_until_it_is_submitted_again():
         return client.post(new, {"subject": subject, "year": 2026, **dict.fromkeys(QUESTIONS["impact"], "查过了")}).url
 
     def returned_to_author():
-        tasks = owed.waiting(author.get(new).wsgi_request.viewer, now=timezone.now())
+        tasks = owed.list_open_tasks(author.get(new).wsgi_request.viewer, now=timezone.now())
         returned = set(Sheet.objects.filter(approved=False).values_list("subject", flat=True))
         return {task.text for task in tasks if task.kind.name == "privacy.sheet"} & returned
 

@@ -13,7 +13,7 @@ from mulin.apps.voice.models import Commitment
 from mulin.core.access.models import Login
 from mulin.core.gate import Grant, Viewer
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
 from tests.world import NOON, World, later, photo
 
@@ -46,7 +46,7 @@ def a_matter(world: World, words: str, speaker: Speaker, *, public: bool = False
 
 
 def done(world: World, number: str) -> None:
-    answering.promise(number=number, what="换灯", due=local_day(later(days=3)), by=world.unit, now=later(hours=3))
+    answering.promise(number=number, what="换灯", due=to_local_date(later(days=3)), by=world.unit, now=later(hours=3))
     promise = Commitment.objects.get(matter__thread__number=number)
     answering.deliver(
         number=number, commitment=promise.uuid, text="换了", photos=[answering.Photo(photo())], by=world.unit,

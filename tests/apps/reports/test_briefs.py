@@ -24,7 +24,7 @@ from mulin.apps.voice.models import Round
 from mulin.apps.voice.queries.rates import PARTS
 from mulin.apps.voice.rules.state import Result
 from mulin.core.access.models import Login
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Changed, Refusal
 from mulin.engines import typeset
@@ -232,8 +232,8 @@ def test_a_deputy_composes_with_filters_and_ticks_and_opens_nothing_else(world: 
 
 def test_answered_once_with_the_day(world: World) -> None:
     one, _numbers = published(world)
-    number, day = one.thread.number, local_day(later(days=9))
-    for on in (local_day(later(days=7)), local_day(later(days=12))):
+    number, day = one.thread.number, to_local_date(later(days=9))
+    for on in (to_local_date(later(days=7)), to_local_date(later(days=12))):
         with pytest.raises(Refusal):
             brief.answer(number=number, text="已列入", on=on, by=deputy(world), now=later(days=10))
     brief.answer(number=number, text="已列入明年计划", on=day, by=deputy(world), now=later(days=10))
@@ -285,4 +285,4 @@ def test_first_heard_names_the_matter_of_the_earliest_voice(world: World) -> Non
     )
     joining.link(voice=early.voice.thread.number, matter=second, by=world.worker, now=later(days=9))
     heard = counted(one, now=later(days=9)).events[0]
-    assert (heard.what, heard.day, heard.matter.thread.number) == ("heard", local_day(later(days=-2)), second)
+    assert (heard.what, heard.day, heard.matter.thread.number) == ("heard", to_local_date(later(days=-2)), second)

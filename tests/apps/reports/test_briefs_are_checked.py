@@ -12,7 +12,7 @@ from mulin.apps.reports.models import Brief
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Matter
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from tests.apps.reports.briefs import ASKING, a_matter, deputy, published
 from tests.world import World, later
@@ -22,7 +22,7 @@ DIFFERS = "公布以后改动过：标题、请谁办、办什么、数字或者
 
 
 def found() -> list[tuple[str, str]]:
-    return [(one.where, one.what) for one in checks.findings()]
+    return [(one.where, one.what) for one in checks.run_integrity_checks()]
 
 
 @pytest.fixture
@@ -83,7 +83,7 @@ def test_head_state_and_figures_belong_together(one: Brief, change: dict[str, st
 
 def test_one_character_of_an_answer_is_found(one: Brief, world: World) -> None:
     number, at = one.thread.number, later(days=9)
-    brief.answer(number=number, text="已列入明年", on=local_day(at), by=deputy(world), now=at)
+    brief.answer(number=number, text="已列入明年", on=to_local_date(at), by=deputy(world), now=at)
     assert not found()
     Brief.objects.filter(pk=one.pk).update(answer="已列入后年")
     assert found() == [(number, "答复和台账里记的不一样")]

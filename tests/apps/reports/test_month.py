@@ -29,7 +29,7 @@ from mulin.apps.voice.actions import intake, joining, whereabouts
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.month import Month, read
-from mulin.core.records.days import local_day, midnight
+from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import Changed, Refusal
 from tests.apps.reports.briefs import a_matter, sign_in_secretary, two_matters
 from tests.browsers import signed_in
@@ -205,7 +205,7 @@ def test_the_document_is_an_a4_sheet_whose_tables_stand_apart(world: World, offi
 
 def test_what_is_late_is_late_from_the_day_after_its_last(world: World, office: Client) -> None:
     last_good = date(2026, 3, 4)
-    Matter.objects.exclude(phase="closed").update(due_at=midnight(last_good + timedelta(days=1)))
+    Matter.objects.exclude(phase="closed").update(due_at=start_of_day(last_good + timedelta(days=1)))
     assert "2026年3月5日起逾期" in office.get("/office/month/2026-03/").content.decode()
     document = docx.Document(io.BytesIO(office.get("/office/month/2026-03/month.docx").content))
     assert "2026年3月5日" in [cell.text for table in document.tables for row in table.rows for cell in row.cells]
@@ -274,7 +274,7 @@ def test_only_the_office_and_only_real_months(world: World, office: Client) -> N
         assert read(wrong) == 0
         assert office.get(f"/office/month/{wrong}/").status_code == 404
     assert office.get("/office/month/2026-03/?place=XX/").status_code == 404
-    now = Month(int(f"{local_day(timezone.now()):%Y%m}"))
+    now = Month(int(f"{to_local_date(timezone.now()):%Y%m}"))
     page = office.get(f"/office/month/{now.text}/").content.decode()
     assert f"/office/month/{Month(now.following).text}/" not in page, "it has not begun"
     assert office.get("/office/month/2026-03/rows/nothing/").status_code == 404

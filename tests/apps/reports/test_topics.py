@@ -17,7 +17,7 @@ from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM
-from mulin.core.jobs.running import run_one
+from mulin.core.jobs.running import run_next_job
 from tests.browsers import signed_in
 from tests.world import NOON, World, later
 
@@ -26,8 +26,8 @@ STINK = ["垃圾站的臭味太大，天热开不了窗", "垃圾站臭味熏人
 
 
 def gather(now: datetime = NOON) -> None:
-    jobs.ask(topics.NAME, by=SYSTEM, now=now)
-    job = run_one(lambda: now)
+    jobs.enqueue_job(topics.NAME, by=SYSTEM, now=now)
+    job = run_next_job(lambda: now)
     assert job is not None
     job.refresh_from_db()
     assert (job.state, job.failure) == ("done", "")
@@ -90,7 +90,7 @@ def test_only_the_office_sees_them_and_asks_for_new_ones(world: World) -> None:
     answer = office.post("/desk/topics/")
     assert answer.status_code == 302
     assert answer.headers["Location"].startswith("/jobs/")
-    assert run_one(lambda: later(days=999)) is not None
+    assert run_next_job(lambda: later(days=999)) is not None
 
 
 def test_reports_name_a_topic_by_a_public_title_and_never_by_its_words(world: World, time_machine) -> None:

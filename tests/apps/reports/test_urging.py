@@ -25,7 +25,7 @@ pytestmark = pytest.mark.django_db
 
 
 def tasks(viewer: Viewer, days: int) -> list[tuple[str, date]]:
-    waiting = owed.waiting(viewer, now=later(days=days))
+    waiting = owed.list_open_tasks(viewer, now=later(days=days))
     return [(task.kind.name, task.due) for task in waiting if task.kind.name.startswith(("voice.urged", "voice.watch"))]
 
 
@@ -51,7 +51,7 @@ def test_an_urging_waits_with_the_unit_and_the_community_until_it_is_answered(wo
     assert tasks(world.clerk, 25) == [("voice.urged_in_vain", said["due"])]
     answering.report(number=said["number"], text="明天来", photos=[], by=world.unit, now=later(days=25))
     assert not [*tasks(world.unit, 25), *tasks(world.worker, 25), *tasks(world.clerk, 25)]
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_a_watch_cannot_be_merged_away_and_ends_with_the_matter(world: World) -> None:

@@ -12,10 +12,10 @@ from django.utils import timezone
 from mulin.apps.sharing.actions import cataloguing, lending, reserving, setup, waiting
 from mulin.apps.sharing.actions.cataloguing import Facts
 from mulin.apps.sharing.models import Copy, Loan, Station
-from mulin.core.access.actions import issue_card
+from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.access.models import Card
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.actions import appoint, found_group
+from mulin.core.groups.actions import appoint_to_office, create_group
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility, Place
@@ -37,18 +37,18 @@ def own(person: Person) -> Viewer:
 
 
 def with_card(person: Person) -> Client:
-    client, issued = Client(), issue_card(person, by=SYSTEM, now=timezone.now())
+    client, issued = Client(), issue_neighbour_card(person, by=SYSTEM, now=timezone.now())
     assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
     return client
 
 
 def card(person: Person) -> str:
     held = Card.objects.filter(person=person, revoked_at=None).first()
-    return (held or issue_card(person, by=SYSTEM, now=timezone.now()).card).number
+    return (held or issue_neighbour_card(person, by=SYSTEM, now=timezone.now()).card).number
 
 
 def sound() -> bool:
-    return not list(checks.findings())
+    return not list(checks.run_integrity_checks())
 
 
 def stored(loan: Loan) -> Loan:
@@ -116,14 +116,14 @@ class Town:
         Loan.objects.bulk_create(Loan(item=copy.item, station=copy.station, **usual | columns) for _ in range(count))
 
     def due_days(self, kind: str) -> list[str]:
-        return [str(task.due) for task in owed.waiting(self.world.clerk, now=self.now, only=kind)]
+        return [str(task.due) for task in owed.list_open_tasks(self.world.clerk, now=self.now, only=kind)]
 
 
 def town() -> Town:
     world, now = build(), timezone.now()
-    team = found_group(key="YX:readers", kind="team", name="书屋小组", place=world.yx, by=SYSTEM, now=now)
+    team = create_group(key="YX:readers", kind="team", name="书屋小组", place=world.yx, by=SYSTEM, now=now)
     keeper = add_person(name="周守书", place=world.yx, birth_year=1955, by=SYSTEM, now=now)
-    appoint(group=team, title="组长", person=keeper, starts_on=date(2020, 1, 1), by=SYSTEM, now=now)
+    appoint_to_office(group=team, title="组长", person=keeper, starts_on=date(2020, 1, 1), by=SYSTEM, now=now)
     city = setup.open_station(facility=facility("桂花图书室", world.gh), group=world.committee, by=SYSTEM, now=now)
     village = setup.open_station(facility=facility("银杏书屋", world.yx), group=team, by=SYSTEM, now=now)
     return Town(world, city, village, keeper, now)

@@ -19,7 +19,7 @@ from mulin.apps.sharing.actions import (
 )
 from mulin.apps.sharing.actions.cataloguing import Facts, Line
 from mulin.apps.sharing.models import Station
-from mulin.core.groups.actions import appoint, found_group
+from mulin.core.groups.actions import appoint_to_office, create_group
 from tests.actions.lines import Step
 from tests.actions.scene import Scene, who_may
 from tests.apps.sharing.shelves import facility
@@ -35,10 +35,12 @@ UNCHECKED = {
 
 def open_station(s: Scene) -> Station:
     """A station that a team keeps: its officer holds no verb, and neither does the one before her."""
-    team = found_group(key="GH:readers", kind="team", name="书屋小组", place=s.world.gh, **s.system)
+    team = create_group(key="GH:readers", kind="team", name="书屋小组", place=s.world.gh, **s.system)
     keeper, former = s.person("周守书"), s.person("老组长")
-    appoint(group=team, title="组长", person=former, starts_on=date(2020, 1, 1), ends_on=date(2021, 1, 1), **s.system)
-    appoint(group=team, title="组长", person=keeper, starts_on=date(2022, 1, 1), **s.system)
+    appoint_to_office(
+        group=team, title="组长", person=former, starts_on=date(2020, 1, 1), ends_on=date(2021, 1, 1), **s.system
+    )
+    appoint_to_office(group=team, title="组长", person=keeper, starts_on=date(2022, 1, 1), **s.system)
     s.party("keeper", keeper)
     s.party("former keeper", former)
     return setup.open_station(facility=facility("桂花图书室", s.world.gh), group=team, **s.system)

@@ -16,7 +16,7 @@ from mulin.core.notifications.models import Notification
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.records import retention
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.sharing import shelves
 from tests.apps.sharing.shelves import DAY, Town, own, sound
@@ -70,7 +70,7 @@ def test_of_two_in_the_same_second_one_has_it_and_the_other_waits_first() -> Non
 
 
 def test_the_most_specific_rule_holds_alone_from_its_day(town: Town) -> None:
-    book, atlas, today = town.add("老街").item, town.add("地图册").item, local_day(town.now)
+    book, atlas, today = town.add("老街").item, town.add("地图册").item, to_local_date(town.now)
 
     def rule(days: int, starts_on: date = today, **more: object) -> None:
         figures = {"most": 2, "renewals": 0, "least_age": 0, "source": f"定了{days}"}
@@ -140,12 +140,12 @@ def test_thirty_days_after_the_return_nobody_knows_who_it_was(town: Town) -> Non
     for copy in (book, ladder, kept):
         town.lend(copy, town.world.wang)
     town.back(book), town.back(ladder)
-    forgetting = retention.find("sharing.borrowers")
-    assert retention.step(forgetting, now=town.now + 29 * DAY) == 0
-    assert retention.step(forgetting, now=town.now + 31 * DAY) == 2
+    forgetting = retention.find_retention_category("sharing.borrowers")
+    assert retention.delete_expired_batch(forgetting, now=town.now + 29 * DAY) == 0
+    assert retention.delete_expired_batch(forgetting, now=town.now + 31 * DAY) == 2
     assert states() == [(None, "back"), (None, "back"), ("王桂芳", "out")]
     assert [turn.item for turn in Turn.objects.all()] == [ladder.item]
-    personal_data.find("sharing").erase(town.world.wang, town.world.clerk, town.now)
+    personal_data.find_personal_data_store("sharing").erase(town.world.wang, town.world.clerk, town.now)
     assert not Loan.objects.exclude(person=None).exists()
     assert not Turn.objects.exists()
 
@@ -157,6 +157,6 @@ def test_the_year_shows_sums_of_ten_and_more(town: Town) -> None:
     for person in [town.keeper] * 10 + [town.world.wang] * 9:
         town.lend(book, person)
         town.back(book)
-    year = fairness.of_year(local_day(town.now).year)
+    year = fairness.of_year(to_local_date(town.now).year)
     assert year.homes == [("桂花新村社区", [None, 10, None, None]), ("银杏里社区", [None, None, 10, None])]
     assert year.kinds[0] == ("图书", [10, None])

@@ -9,7 +9,7 @@ import pytest
 from mulin.apps.sharing.actions import reserving
 from mulin.apps.sharing.models import Loan
 from mulin.core.notifications.models import Notification
-from mulin.core.people.actions import mark_left, merge_people, stay, take_apart
+from mulin.core.people.actions import merge_people, record_departure, undo_departure, unmerge_people
 from mulin.core.people.models import Merge, Person, Vacancy
 from tests.apps.sharing.shelves import Town, sound, stored
 from tests.figures import day
@@ -26,7 +26,7 @@ def every_loan() -> list[tuple[object, ...]]:
 
 def undo(town: Town, person: Person) -> list[str]:
     said: list[str] = []
-    stay(person=person, report=said.append, **town.after(minutes=5).how)
+    undo_departure(person=person, report=said.append, **town.after(minutes=5).how)
     assert sound()
     return said
 
@@ -38,7 +38,7 @@ def test_her_kept_book_and_her_agreed_days_are_hers_again(town: Town) -> None:
     town.promise(town.add_room("活动室"), wang, "2027-03-05", hours=(9, 11), weeks=3)
     town.promise(town.add("梯子", kind="tool"), wang, "2027-03-06")
     before = every_loan()
-    mark_left(person=wang, **town.after(minutes=5).how)
+    record_departure(person=wang, **town.after(minutes=5).how)
     assert Loan.objects.get(person=town.world.li).state == "ready"
     assert undo(town, wang) == []
     assert every_loan() == before
@@ -48,7 +48,7 @@ def test_her_kept_book_and_her_agreed_days_are_hers_again(town: Town) -> None:
 def test_what_was_given_to_another_meanwhile_stays_given(town: Town) -> None:
     book, ladder, wang = town.add("老街"), town.add("梯子", kind="tool"), town.world.wang
     waits, (agreed,) = town.ask(book, wang), town.promise(ladder, wang, "2027-03-06")
-    mark_left(person=wang, **town.after(minutes=5).how)
+    record_departure(person=wang, **town.after(minutes=5).how)
     town.lend(book, town.world.li)
     town.promise(ladder, town.world.li, "2027-03-06")
     assert undo(town, wang) == [
@@ -62,7 +62,7 @@ def test_a_group_hears_that_its_room_went_with_whoever_booked_it(town: Town) -> 
     room, team = town.add_room("活动室"), town.village.group
     wish = reserving.Wish(*[day("2027-03-05")] * 2, time(9), time(11))
     reserving.reserve(item=room.item, person=town.world.wang, group=team, wish=wish, **town.how)
-    mark_left(person=town.world.wang, **town.how)
+    record_departure(person=town.world.wang, **town.how)
     assert "预约已取消" in Notification.objects.get(person=town.keeper).text
     assert Vacancy.objects.get().title == "替书屋小组借“活动室”的人"
     reserving.reserve(item=room.item, person=town.keeper, group=team, wish=wish, **town.how)
@@ -76,5 +76,5 @@ def test_a_merge_leaves_one_turn_and_the_freed_copy_goes_to_the_next(town: Town)
     assert [stored(one).state for one in (first, second, third)] == ["ready", "dropped", "ready"]
     assert stored(first).person == wang
     assert sound()
-    take_apart(merge=Merge.objects.get(), **town.after(minutes=1).how)
+    unmerge_people(merge=Merge.objects.get(), **town.after(minutes=1).how)
     assert [stored(one).state for one in (first, second, third)] == ["ready", "asked", "ready"]

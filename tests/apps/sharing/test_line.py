@@ -16,7 +16,7 @@ from mulin.apps.sharing.desk import line
 from mulin.apps.sharing.models import Copy, Item, Loan
 from mulin.apps.sharing.queries import scanning
 from mulin.core.access.models import Look
-from mulin.core.people.actions import mark_left
+from mulin.core.people.actions import record_departure
 from mulin.core.records import owed
 from tests.apps.sharing.shelves import DAY, Town, card, sound, with_card
 from tests.browsers import signed_in
@@ -150,7 +150,7 @@ def test_labels_can_be_scanned(town: Town, desk: Desk) -> None:
 def test_who_moved_away_is_on_the_list_and_on_no_page_of_her_neighbours(town: Town, desk: Desk) -> None:
     wang, book = town.world.wang, town.add("老街", town.village)
     town.lend(book, wang)
-    mark_left(person=wang, **town.how)
+    record_departure(person=wang, **town.how)
     path = reverse("sharing:sheet", args=[town.village.uuid, "late"])
     keepers = text_of(desk.client.get(path).content)
     assert ("王桂芳" in keepers, wang.phone in keepers) == (True, False)
@@ -159,9 +159,9 @@ def test_who_moved_away_is_on_the_list_and_on_no_page_of_her_neighbours(town: To
         (wang.uuid, "loans"),
         (wang.uuid, "phone"),
     ]
-    assert [task.text for task in owed.waiting(town.world.stranger, now=town.now) if "sharing" in task.kind.name] == [
-        "银杏书屋"
-    ]
+    assert [
+        task.text for task in owed.list_open_tasks(town.world.stranger, now=town.now) if "sharing" in task.kind.name
+    ] == ["银杏书屋"]
     neighbour = with_card(town.world.li)
     assert "王桂芳" not in neighbour.get(reverse("sharing:item", args=[book.item.uuid])).content.decode()
     for hidden in (path, "/desk/lend/", reverse("sharing:loan", args=[Loan.objects.get().uuid])):

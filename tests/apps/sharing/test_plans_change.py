@@ -9,7 +9,7 @@ import pytest
 from mulin.apps.sharing.actions import cataloguing, lending, reserving, waiting
 from mulin.apps.sharing.models import Copy, Loan, Station
 from mulin.core.gate import SYSTEM
-from mulin.core.groups.actions import appoint, end_office
+from mulin.core.groups.actions import appoint_to_office, end_office
 from mulin.core.groups.models import Office
 from mulin.core.notifications.models import Notification
 from mulin.core.places.models import Facility
@@ -40,7 +40,7 @@ def hears(town: Town, person, when: str = "") -> list[str]:
 
 def tasks(town: Town) -> list[str]:
     tick(town.now)
-    return [task.text for task in owed.waiting(town.world.clerk, now=town.now, only="sharing.setback")]
+    return [task.text for task in owed.list_open_tasks(town.world.clerk, now=town.now, only="sharing.setback")]
 
 
 def set_state(town: Town, copy: Copy, state: str) -> None:
@@ -85,7 +85,7 @@ def test_the_holidays_form_names_the_loans_that_it_moves_before_and_after_saving
     typed = {"year": 2027, "days": f"{due}，放假，庙会", "source": "街道的通知"}
     moved = "桂花图书室 3月30日 → 3月31日 × 2"
     assert moved in client.post("/desk/calendar/", typed | {"trial": "on"}).text
-    assert due not in calendar.fresh().days
+    assert due not in calendar.load_working_calendar().days
     assert moved in client.post("/desk/calendar/", typed, follow=True).text
     tick(town.now)
     assert [stored(loan).due_on for loan in out] == [date(2027, 3, 31)] * 2
@@ -103,8 +103,8 @@ def test_new_hours_and_a_new_holiday_move_the_days_and_she_is_told(town: Town) -
     assert hears(town, wang) == ["您在桂花图书室借的2本书，原定的那天不开门，改到3月31日到期，请在那天关门以前还。"]
     assert hears(town, town.keeper) == ["开门的日子有变。您等的书在桂花图书室留好了，请在3月13日以前来拿。"]
     assert hears(town, li) == ["开门的日子有变。您在桂花图书室约的“梯子”，请3月6日来拿，3月10日还。"]
-    calendar.set_days(
-        year=2027, days=[calendar.Entered(date(2027, 3, 31), works=False)], source="庙会", by=SYSTEM, now=town.now
+    calendar.record_calendar_days(
+        year=2027, days=[calendar.EnteredDay(date(2027, 3, 31), works=False)], source="庙会", by=SYSTEM, now=town.now
     )
     assert "改到4月7日到期" in hears(town, wang)[0]  # the 3rd is a holiday too
     assert [str(stored(loan).due_on) for loan in (*out, kept, ladder)] == [
@@ -137,7 +137,7 @@ def test_she_is_reminded_before_and_after_the_day_and_again_after_a_renewal(town
     assert len(waiting_for(wang, town.now)) == 1
     town.back(book)
     assert not Notification.objects.filter(done_at=None).exists()
-    retention.step(retention.find("sharing.borrowers"), now=town.after(days=31).now)
+    retention.delete_expired_batch(retention.find_retention_category("sharing.borrowers"), now=town.after(days=31).now)
     assert not Notification.objects.exists()
 
 
@@ -241,7 +241,7 @@ def test_a_station_whose_last_keeper_steps_down(town: Town) -> None:
     end_office(office=Office.objects.get(person=town.keeper), by=SYSTEM, now=town.now)
     assert tasks(town) == ["银杏书屋 · 借用点没有管理员"]
     assert "没有人值守" in hears(town, town.world.wang)[0]
-    appoint(
+    appoint_to_office(
         group=town.village.group,
         title="组员",
         person=town.world.li,

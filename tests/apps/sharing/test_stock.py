@@ -9,7 +9,7 @@ from mulin.apps.sharing.actions import boxes, stocktaking
 from mulin.apps.sharing.models import Box, Copy
 from mulin.apps.sharing.queries import catalogue, stock
 from mulin.core.gate import SYSTEM
-from mulin.core.news import Span
+from mulin.core.news import NewsPeriod
 from mulin.project.imports.lists import KINDS, bring_in
 from mulin.project.spreadsheet import read
 from mulin.project.spreadsheet.fields import BOOKS, guess
@@ -55,7 +55,7 @@ def test_the_newspaper_counts_the_new_books_of_its_time_and_names_the_latest_six
     town.add("别处的", town.village)
     town.at("2027-04-01 00:00").add("书7")
     town.at("2027-04-01 00:01").add("下一期的")
-    (piece,) = news.pieces(Span("BG/GH/", moment("2027-03-01"), moment("2027-04-01")))
+    (piece,) = news.pieces(NewsPeriod("BG/GH/", moment("2027-03-01"), moment("2027-04-01")))
     assert piece.text[0] == "桂花图书室新上架13本书，有《书7》《书6》《书5》《书4》《书3》《书2》。"
 
 
@@ -130,4 +130,4 @@ def test_imported_books_are_not_reported_as_new(town: Town) -> None:
     sheet = read("书名,借用点\n三十年前买的,桂花图书室\n".encode())
     plan = bring_in(KINDS["books"], sheet, guess(BOOKS, sheet.head), by=SYSTEM, now=moment("2027-03-02"))
     assert (plan.problems, plan.new) == ([], 1)
-    assert list(news.pieces(Span("BG/GH/", moment("2027-03-01"), moment("2027-04-01")))) == []
+    assert list(news.pieces(NewsPeriod("BG/GH/", moment("2027-03-01"), moment("2027-04-01")))) == []

@@ -41,15 +41,20 @@ def test_the_figure_of_loans_counts_both_its_days_at_the_lending_place(town: Tow
     for count, when in enumerate(("2027-02-28 23:59", "2027-03-01 00:00", "2027-03-31 23:59", "2027-04-01 00:00"), 4):
         town.record(book, count, from_path=CITY, to_path=VILLAGE, out_at=moment(when))
     town.record(book, 9, from_path=VILLAGE, to_path=CITY, out_at=moment("2027-03-15"))
-    counts = [figures.named("loans").ask(path, day("2027-03-01"), day("2027-03-31")) for path in ("BG/", CITY, VILLAGE)]
+    counts = [
+        figures.find_quotable_figure("loans").ask(path, day("2027-03-01"), day("2027-03-31"))
+        for path in ("BG/", CITY, VILLAGE)
+    ]
     assert counts == [20, 11, None]
 
 
 def test_a_borrower_is_forgotten_thirty_days_after_the_return(town: Town) -> None:
-    book, kept = town.add("老街"), retention.find("sharing.borrowers")
+    book, kept = town.add("老街"), retention.find_retention_category("sharing.borrowers")
     loan = town.at("2027-02-01 10:00").lend(book, town.world.wang).loan
     town.at("2027-03-01 10:00").back(book)
-    assert [retention.step(kept, now=moment(when)) for when in ("2027-03-31 10:00", "2027-03-31 10:01")] == [0, 1]
+    assert [
+        retention.delete_expired_batch(kept, now=moment(when)) for when in ("2027-03-31 10:00", "2027-03-31 10:01")
+    ] == [0, 1]
     assert (stored(loan).person, Turn.objects.count()) == (None, 0)
 
 
@@ -59,13 +64,15 @@ def test_a_forgotten_loan_leaves_a_turn_only_if_she_had_the_thing_herself_this_y
     town.record(ladder, starts_at=moment("2026-12-31 23:59"), **hers)
     town.record(ladder, starts_at=moment("2027-01-02"), state="missed", **hers)
     town.record(ladder, starts_at=moment("2027-01-02"), group=town.world.committee, **hers)
-    assert retention.step(retention.find("sharing.borrowers"), now=JUNE) == 5
+    assert retention.delete_expired_batch(retention.find_retention_category("sharing.borrowers"), now=JUNE) == 5
     assert list(Turn.objects.values_list("person", "year")) == [(town.world.wang.pk, 2027)] * 2
     assert Loan.objects.filter(person=None).count() == 5
 
 
 def test_turns_go_a_day_after_their_year(town: Town) -> None:
-    item, kept = town.add("梯子", kind="tool").item, retention.find("sharing.turns")
+    item, kept = town.add("梯子", kind="tool").item, retention.find_retention_category("sharing.turns")
     Turn.objects.bulk_create(Turn(item=item, person=town.world.wang, year=year) for year in (2027, 2028))
-    assert [retention.step(kept, now=moment(when)) for when in ("2028-01-01 23:59", "2028-01-02 00:00")] == [0, 1]
+    assert [
+        retention.delete_expired_batch(kept, now=moment(when)) for when in ("2028-01-01 23:59", "2028-01-02 00:00")
+    ] == [0, 1]
     assert Turn.objects.get().year == 2028

@@ -17,7 +17,7 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
-from mulin.core.records.days import ZONE, local_day
+from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.sharing.shelves import DAY, Town, card, facility, own, sound, with_card
 from tests.browsers import signed_in
@@ -26,7 +26,7 @@ from tests.world import photo
 
 
 def want(town: Town, copy: Copy, person: Person, days: int, *hours: int, weeks: int = 1) -> list[Loan]:
-    day = local_day(town.now) + days * DAY
+    day = to_local_date(town.now) + days * DAY
     wish = Wish(day, day, *map(time, hours), weeks=weeks)
     return reserving.reserve(item=copy.item, person=person, wish=wish, by=own(person), now=town.now)
 
@@ -40,9 +40,9 @@ def hall(town: Town) -> Copy:
 
 
 def meet(town: Town, days: int, hour: int) -> None:
-    number = meetings.open_meeting(kind="talk", title="停车", place=town.world.gh, **town.how).thread.number
-    starts = datetime.combine(local_day(town.now) + days * DAY, time(hour), ZONE)
-    meetings.call(number=number, starts_at=starts, room="礼堂", **town.how)
+    number = meetings.create_meeting(kind="talk", title="停车", place=town.world.gh, **town.how).thread.number
+    starts = datetime.combine(to_local_date(town.now) + days * DAY, time(hour), ZONE)
+    meetings.call_meeting(number=number, starts_at=starts, room="礼堂", **town.how)
 
 
 def test_a_meeting_a_choir_and_a_wedding_never_share_the_room(town: Town) -> None:
@@ -79,7 +79,7 @@ def test_two_ladders_serve_two_and_a_promised_day_shortens_a_loan_at_the_desk(to
     ladder = town.add("梯子", kind="tool", count=2)
     asked = [want(town, ladder, person, 3) for person in (town.world.wang, town.world.li)]
     assert all(agree(town, rows).given for rows in reversed(asked))
-    assert town.lend(ladder, town.keeper).loan.due_on == local_day(town.now) + 2 * DAY
+    assert town.lend(ladder, town.keeper).loan.due_on == to_local_date(town.now) + 2 * DAY
 
 
 def test_a_weekly_taker_says_each_quarter_that_she_still_comes(town: Town) -> None:
@@ -137,7 +137,7 @@ def test_a_skill_is_shown_with_her_yes_and_wanted_as_ordinary_help(town: Town) -
 
 def test_a_worker_asks_for_her_own_residents_at_any_station(town: Town) -> None:
     path = reverse("sharing:item", args=[town.add("石臼", town.village, kind="tool").item.uuid])
-    desk, day = signed_in("gh-worker", "worker", town.world.gh), local_day(town.now) + DAY
+    desk, day = signed_in("gh-worker", "worker", town.world.gh), to_local_date(town.now) + DAY
     sent = [desk.post(path, {"reader": who, "first": day}) for who in ("王桂芳", card(town.keeper))]
     assert [answer.status_code for answer in sent] == [302, 422]
     assert Loan.objects.get().person == town.world.wang
@@ -171,7 +171,7 @@ def test_a_keeper_cancels_no_rival_of_his_own_and_none_unheard(town: Town) -> No
 def test_a_room_that_closed_is_not_lent_and_its_takers_are_told(town: Town) -> None:
     room, wang = hall(town), town.world.wang
     agree(town, want(town, room, wang, 1, 9, 11, weeks=3))
-    Facility.objects.filter(name="礼堂").update(ends_on=local_day(town.now) + DAY)
+    Facility.objects.filter(name="礼堂").update(ends_on=to_local_date(town.now) + DAY)
     with pytest.raises(Refusal, match="不开了"):
         want(town, room, town.world.li, 2)
     lapsing.lapse(now=town.now)

@@ -10,7 +10,7 @@ from django.utils import timezone
 from mulin.apps.sheets.models import Answer, Collection, Fill
 from mulin.core.people.models import Handover, Mark
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.apps.sheets.desks import Desk, build_sheet, read_rows, read_text
 from tests.apps.sheets.test_counts import BY_COMMUNITY, GH, HB, JUNE, QS
 from tests.browsers import signed_in
@@ -25,7 +25,7 @@ def other(world, roll) -> Desk:
 
 def send(office: Desk, form: bytes) -> str:
     office.upload(form)
-    return office.do("send", due_on=local_day(timezone.now()) + timedelta(days=5), note="周五前报")
+    return office.do("send", due_on=to_local_date(timezone.now()) + timedelta(days=5), note="周五前报")
 
 
 def start(desk: Desk, path: str) -> None:
@@ -34,7 +34,11 @@ def start(desk: Desk, path: str) -> None:
 
 
 def list_tasks(viewer) -> list[str]:
-    return [task.kind.name for task in owed.waiting(viewer, now=timezone.now()) if task.kind.name.startswith("sheets")]
+    return [
+        task.kind.name
+        for task in owed.list_open_tasks(viewer, now=timezone.now())
+        if task.kind.name.startswith("sheets")
+    ]
 
 
 def test_lists_are_joined_as_they_were_reported(office, worker, other, world, roll):
@@ -88,12 +92,12 @@ def test_a_report_goes_back_and_a_closed_collection_takes_none(office, worker, w
     office.do("close")
     assert list_tasks(world.worker) == []
     assert "街道已经结束收表" in read_text(worker.post("submit"))
-    office.do("deadline", due_on=local_day(timezone.now()))
+    office.do("deadline", due_on=to_local_date(timezone.now()))
     assert (list_tasks(world.worker), list_tasks(world.clerk)) == (["sheets.answer"], ["sheets.join"])
 
 
 def test_what_cannot_be_joined_is_not_handed_out(office, worker):
-    due = {"do": "send", "due_on": local_day(timezone.now()), "communities": ["BG/GH/"]}
+    due = {"do": "send", "due_on": to_local_date(timezone.now()), "communities": ["BG/GH/"]}
     office.upload(build_sheet("独居老人名单", "姓名 性别", "沈桂英 _"))
     assert "请上传空白表" in read_text(office.client.post(office.url, due))
     office.upload(build_sheet("数据表", "指标 第一网格 第二网格", "户数 _ _", "党员 _ _", free=0))

@@ -42,7 +42,7 @@ def build_slot(heading: str, number: int = 1, **more) -> Slot:
 )
 def test_headings_of_other_people_get_nothing_of_hers(catalogue, heads, expected):
     def find(heading: str) -> str:
-        return getattr(facts.find_fact(heading, catalogue), "key", "")
+        return getattr(facts.find_fact_by_heading(heading, catalogue), "key", "")
 
     proposed = headings.propose_sources([build_slot(one, n) for n, one in enumerate(heads.split(), 1)], find)
     assert " ".join(one.removeprefix("fact:") or "-" for one in proposed.values()) == expected

@@ -93,8 +93,8 @@ def test_a_file_with_people_opens_only_in_its_browser_and_goes_after_a_day(worke
     assert "这份文件已经打不开了" in elsewhere.read()
     assert elsewhere.client.post(worker.url, {"do": "download", "recipient": "某", "purpose": "某"}).status_code == 200
     assert Handover.objects.count() == 1
-    (kept,) = [one for one in retention.every() if one.name == "sheets.files"]
-    retention.step(kept, now=timezone.now() + timedelta(days=2))
+    (kept,) = [one for one in retention.list_data_categories() if one.name == "sheets.files"]
+    retention.delete_expired_batch(kept, now=timezone.now() + timedelta(days=2))
     assert [(bytes(one.file), one.answers, one.rows) for one in Fill.objects.all()] == [(b"", "", 9)]
 
 

@@ -12,10 +12,10 @@ from mulin.apps.surveys.models import Invitation, Survey
 from mulin.apps.surveys.queries.surveys import code_of
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.questions import Question
-from mulin.core.gate import PASSER_BY, Viewer
+from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.people.models import Household
 from mulin.core.places.models import Kind, Place
-from mulin.core.records.days import local_day, seal_day
+from mulin.core.records.days import record_daily_checksum, to_local_date
 from tests.world import NOON, World, later
 
 QUESTIONS = (
@@ -66,7 +66,7 @@ def made(world: World, **more: object) -> Survey:
 
 def prepared(place: Place, by: Viewer, questions: Sequence[Question] = QUESTIONS, **more: object) -> Survey:
     """The same for a place."""
-    today = local_day(NOON)
+    today = to_local_date(NOON)
     plan = Plan(
         title="您需要什么",
         purpose="定明年先办什么",
@@ -91,7 +91,7 @@ def asked_of(place: Place, by: Viewer, total: int, **more: object) -> Survey:
     survey = prepared(place, by, **more)
     number = survey.thread.number
     sampling.announce(number=number, seed="秋天的柿子", total=total, fixed=False, by=by, now=NOON)
-    seal_day(local_day(NOON), now=later(days=1))
+    record_daily_checksum(to_local_date(NOON), now=later(days=1))
     sampling.draw(number=number, by=by, now=later(days=1))
     return running.open_survey(number=number, by=by, now=later(days=1))
 
@@ -115,7 +115,7 @@ def closed(place: Place, by: Viewer) -> Survey:
     running.open_survey(number=number, by=by, now=later(days=1))
     for code in codes(survey):
         filled = Filled("60-74", {"q1": [1]})
-        answers.answer(number=number, code=code, filled=filled, door="web", by=PASSER_BY, now=later(days=2))
+        answers.answer(number=number, code=code, filled=filled, door="web", by=ANONYMOUS, now=later(days=2))
     return running.close(number=number, by=by, now=later(days=3))
 
 
@@ -128,7 +128,9 @@ def finished(place: Place, by: Viewer, total: int, **more: object) -> Survey:
     figures = "\n".join(
         f"{code} {age} {people}" for code, people in (("GH", 300), ("YX", 500)) for age in [*ages, "户"]
     )
-    population.set_figures(within=place.path, rows=figures, starts_on=local_day(NOON), source="普查", by=by, now=NOON)
+    population.set_figures(
+        within=place.path, rows=figures, starts_on=to_local_date(NOON), source="普查", by=by, now=NOON
+    )
     for turn, code in enumerate([*codes(survey), *[""] * 12]):
         filled = Filled(
             age=ages[turn * turn % 4],
@@ -146,6 +148,6 @@ def finished(place: Place, by: Viewer, total: int, **more: object) -> Survey:
             community=Place.objects.get(path="BG/GH/"),
         )
         door = "web" if code else "open"
-        answers.answer(number=number, code=code, filled=filled, door=door, by=PASSER_BY, now=later(days=2))
+        answers.answer(number=number, code=code, filled=filled, door=door, by=ANONYMOUS, now=later(days=2))
     running.close(number=number, by=by, now=later(days=3))
     return running.publish(number=number, by=by, now=later(days=4))

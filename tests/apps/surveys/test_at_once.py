@@ -18,7 +18,7 @@ from mulin.apps.surveys.actions.answers import Filled
 from mulin.apps.surveys.models import SurveyAnswer
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.surveys.rules import questions as rules
-from mulin.core.gate import PASSER_BY
+from mulin.core.gate import ANONYMOUS
 from mulin.core.refusals import Refusal
 from tests.apps.surveys import surveys
 from tests.world import build, later
@@ -38,7 +38,7 @@ def press(number: str, code: str, filled: Filled, key: str) -> str:
         with suppress(OperationalError):
             try:
                 answers.answer(
-                    number=number, code=code, filled=filled, door="web", by=PASSER_BY, now=later(days=2), key=key
+                    number=number, code=code, filled=filled, door="web", by=ANONYMOUS, now=later(days=2), key=key
                 )
             except Refusal:
                 return "refused"

@@ -14,8 +14,8 @@ from mulin.apps.surveys.actions.answers import Filled
 from mulin.apps.surveys.models import Survey, SurveyAnswer
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.surveys.rules import questions as rules
-from mulin.core.gate import PASSER_BY
-from mulin.core.records.days import local_day
+from mulin.core.gate import ANONYMOUS
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.surveys import surveys
 from tests.browsers import signed_in
@@ -126,12 +126,12 @@ def test_a_code_of_another_survey_is_told_apart(world: World, survey: Survey) ->
     code = surveys.codes(survey)[0]
     with pytest.raises(Refusal, match="另一份问卷"):
         answers.answer(
-            number=other.thread.number, code=code, filled=FILLED, door="web", by=PASSER_BY, now=later(days=2)
+            number=other.thread.number, code=code, filled=FILLED, door="web", by=ANONYMOUS, now=later(days=2)
         )
 
 
 def test_after_the_last_day_the_text_is_kept(survey: Survey) -> None:
-    Survey.objects.filter(pk=survey.pk).update(closes_on=local_day(later()) + timedelta(days=1))
+    Survey.objects.filter(pk=survey.pk).update(closes_on=to_local_date(later()) + timedelta(days=1))
     page = Client().post(
         f"/survey/{survey.thread.number}/answer/",
         {"code": surveys.codes(survey)[0], "age": "2", "q1": "1", "q7": "说得晚了"},
@@ -198,7 +198,7 @@ def test_one_code_at_the_same_moment_counts_once() -> None:
     def press() -> None:
         try:
             answers.answer(
-                number=survey.thread.number, code=code, filled=FILLED, door="web", by=PASSER_BY, now=later(days=2)
+                number=survey.thread.number, code=code, filled=FILLED, door="web", by=ANONYMOUS, now=later(days=2)
             )
             said.append("kept")
         except Refusal:

@@ -16,7 +16,7 @@ from mulin.apps.surveys.queries.surveys import questions
 from mulin.apps.surveys.rules import results, spending
 from mulin.apps.surveys.rules.questions import Question
 from mulin.core import priorities
-from mulin.core.gate import PASSER_BY
+from mulin.core.gate import ANONYMOUS
 from mulin.core.people.models import Household
 from mulin.core.refusals import Refusal
 from tests.apps.surveys.surveys import LONG, asked_of, codes, homes, prepared
@@ -36,7 +36,7 @@ def give(survey: Survey, code: str, *, typed: bool, **sent: object) -> None:
         code=code,
         filled=form.to_filled_form(),
         door="web",
-        by=PASSER_BY,
+        by=ANONYMOUS,
         now=later(days=2),
     )
 
@@ -80,7 +80,7 @@ def test_from_phone_and_paper_to_the_published_result(world: World) -> None:
             give(survey, code, typed=False, q1=["1"], q2_1="1", q2_2="1")
         else:
             give(survey, code, typed=True, q1="23", q2="1 2")
-    assert priorities.published(survey.thread.number, PASSER_BY) == []
+    assert priorities.list_budget_results(survey.thread.number, ANONYMOUS) == []
     survey = publish(survey, world)
     page, wall = (
         Client().get(address).text,
@@ -97,7 +97,11 @@ def test_from_phone_and_paper_to_the_published_result(world: World) -> None:
         )
     assert "按年纪" not in page
     assert ["sample", "q2.2", "", "", "40", "no", "15"] in [row[:7] for row in export.table(survey)]
-    assert [row.ticks for row in priorities.published(survey.thread.number, PASSER_BY)[0].rows] == [25, 15, 15]
+    assert [row.ticks for row in priorities.list_budget_results(survey.thread.number, ANONYMOUS)[0].rows] == [
+        25,
+        15,
+        15,
+    ]
 
 
 @pytest.mark.parametrize(("rule", "chosen"), [("ticks", ("1", "2")), ("shares", ("1", "3"))])
@@ -114,7 +118,9 @@ def test_a_loser_under_equal_shares_reads_that_the_rest_would_cover_it() -> None
     asked = replace(BUDGET, options=tuple("甲乙丙丁"), costs=(150, 200, 100, 150), money=400, rule="shares")
     given = [results.Given("", "", "", {"q1": row}) for row in [[1, 2]] * 18 + [[3, 4]] * 12]
     outcome = spending.outcome(asked, results.question(asked, given, {}, weighted=True)["budget"])
-    assert [row.name for row in priorities.worded("", asked.options, outcome).rows if "还够办" in row.why] == ["丁"]
+    assert [
+        row.name for row in priorities.build_budget_result("", asked.options, outcome).rows if "还够办" in row.why
+    ] == ["丁"]
 
 
 @pytest.mark.parametrize("rule", ["ticks", "shares"])

@@ -14,8 +14,8 @@ from mulin.apps.surveys.actions.answers import Filled
 from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.queries import frame as frames
 from mulin.apps.surveys.queries import surveys as asking
-from mulin.core.gate import PASSER_BY
-from mulin.core.records.days import local_day
+from mulin.core.gate import ANONYMOUS
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from tests.apps.surveys import surveys
 from tests.browsers import signed_in
@@ -29,7 +29,7 @@ def office(world: World) -> Client:
 
 def test_a_survey_whose_days_are_past_is_given_new_ones_and_opens(world: World, office: Client) -> None:
     survey = surveys.made(world)
-    at, today = f"/desk/survey/{survey.thread.number}/", local_day(timezone.now())
+    at, today = f"/desk/survey/{survey.thread.number}/", to_local_date(timezone.now())
     assert "请先改日子" in office.post(f"{at}do/open/", follow=True).content.decode()
     form = office.get(f"{at}change/").context["form"]
     sent = {name: form[name].value() for name in form.fields} | {"named": "", "open_door": "", "title": " 您要什么"}
@@ -80,7 +80,7 @@ def test_doors_still_to_be_knocked_at_stand_first(world: World) -> None:
     survey = surveys.drawn(world, 4)
     number, (first, *_more) = survey.thread.number, surveys.codes(survey)
     filled = Filled("60-74", {"q1": [1]})
-    answers.answer(number=number, code=first, filled=filled, door="web", by=PASSER_BY, now=later(days=2))
+    answers.answer(number=number, code=first, filled=filled, door="web", by=ANONYMOUS, now=later(days=2))
     last = survey.invitations.last()
     sampling.visit(pk=last.pk, outcome="refused", by=world.clerk, now=later(days=2))
     assert [row.outcome for row in frames.doors(world.clerk, survey)] == ["waiting", "waiting", "refused", "answered"]

@@ -14,8 +14,8 @@ from mulin.apps.surveys.actions.answers import Filled
 from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.voice.models import Voice
-from mulin.core.gate import PASSER_BY
-from mulin.core.records.days import local_day
+from mulin.core.gate import ANONYMOUS
+from mulin.core.records.days import to_local_date
 from tests.apps.surveys import surveys
 from tests.browsers import signed_in
 from tests.world import World, later
@@ -35,7 +35,7 @@ def read_filled_buttons(client: Client, address: str) -> list[str]:
 
 
 def test_a_new_survey_is_led_from_its_first_question_to_the_fieldwork(office: Client) -> None:
-    today = local_day(timezone.now())
+    today = to_local_date(timezone.now())
     plan = {
         "title": "食堂",
         "purpose": "要不要办",
@@ -90,7 +90,7 @@ def test_a_comment_becomes_a_request_only_with_consent(world: World, office: Cli
     survey = surveys.drawn(world, 8)
     number, filled = survey.thread.number, Filled("60-74", {"q1": [2]}, {"q7": "想有个食堂"})
     answers.answer(
-        number=number, code=surveys.codes(survey)[0], filled=filled, door="web", by=PASSER_BY, now=later(days=2)
+        number=number, code=surveys.codes(survey)[0], filled=filled, door="web", by=ANONYMOUS, now=later(days=2)
     )
     at = f"/desk/survey/{number}/words/"
     action = at + re.findall(r'href="(\?do=carry[^"]+)"', office.get(at).text)[0].replace("&amp;", "&")

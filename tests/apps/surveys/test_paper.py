@@ -103,7 +103,7 @@ def test_a_photo_of_a_form_leads_to_the_stack_with_its_code(
     printed = client.post(f"/desk/survey/{number}/forms/", {"page": "1", "paper": paper}).content
     photo = photographed_page(printed, tmp_path, turned=turned)
     first = frames.doors(world.worker, survey).first()
-    assert qr_reading.codes(photo) == [f"http://testserver/survey/{number}/answer/#{code_of(first)}"]
+    assert qr_reading.read_qr_codes(photo) == [f"http://testserver/survey/{number}/answer/#{code_of(first)}"]
     file = SimpleUploadedFile("x.jpg", photo)
     found = client.post("/desk/paper/", {"code": "", "photo": file}).headers["Location"]
     assert found.startswith(f"/desk/survey/{number}/stack/")

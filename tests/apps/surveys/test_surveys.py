@@ -18,9 +18,9 @@ from mulin.apps.surveys.models import Invitation, Survey, SurveyAnswer, SurveyWo
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.voice.models import Voice
 from mulin.core.access.models import Login
-from mulin.core.gate import PASSER_BY, Viewer
+from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.records import retention
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from mulin.project.tick import tick
@@ -32,7 +32,7 @@ Door = SurveyAnswer.Door
 
 
 def say(survey: Survey, code: str, door: str = Door.WEB, **more: object) -> SurveyAnswer | None:
-    world_by = more.pop("by", PASSER_BY)
+    world_by = more.pop("by", ANONYMOUS)
     filled = more.pop("filled", Filled(age="60-74", values={"q1": [1], "q6": [2]}, words={"q7": "想有个食堂"}))
     now = more.pop("now", later(days=2))
     return answers.answer(
@@ -181,7 +181,7 @@ def test_who_wants_an_answer_to_her_words_has_a_number_and_a_slip_and_stays_unkn
     world: World, survey: Survey
 ) -> None:
     """At home, signed in by her card: the survey asks for no names, so the voice has none."""
-    Survey.objects.update(closes_on=local_day(timezone.now()) + timedelta(days=3))
+    Survey.objects.update(closes_on=to_local_date(timezone.now()) + timedelta(days=3))
     number, client = survey.thread.number, Client()
     client.force_login(Login.objects.create(username="wang", kind="resident", person=world.wang, created_at=later()))
     told = {"code": surveys.codes(survey)[0], "age": "2", "q1": "1", "q7": "想有个食堂", "reply": "on", "key": "k"}
@@ -192,12 +192,12 @@ def test_who_wants_an_answer_to_her_words_has_a_number_and_a_slip_and_stays_unkn
     assert re.search(
         r"number--secret\">[0-9A-Z]{4}-[0-9A-Z]{4}<", client.get(sent.headers["Location"]).content.decode()
     )
-    assert (voice.channel, voice.speaker, voice.recorded_by) == ("survey", None, PASSER_BY.ref)
+    assert (voice.channel, voice.speaker, voice.recorded_by) == ("survey", None, ANONYMOUS.ref)
     assert Voice.objects.count() == SurveyAnswer.objects.count() == 1
 
 
 def test_who_ticks_on_paper_that_she_wants_an_answer_gets_one(world: World, survey: Survey) -> None:
-    Survey.objects.update(closes_on=local_day(timezone.now()) + timedelta(days=3))
+    Survey.objects.update(closes_on=to_local_date(timezone.now()) + timedelta(days=3))
     rows = zip(surveys.codes(survey), survey.invitations.order_by("pk"), strict=True)
     code = next(code for code, row in rows if row.place_path.startswith("BG/GH/"))
     worker, address = (
@@ -230,7 +230,7 @@ def test_a_survey_that_was_never_published_expires_too(
     for code in surveys.codes(survey)[:answered]:
         say(survey, code)
     running.close(number=survey.thread.number, by=world.clerk, now=later(days=3))
-    classes = {one.name: one for one in retention.every()}
+    classes = {one.name: one for one in retention.list_data_categories()}
     office = signed_in("office-1", "office", world.street)
 
     def left_after(days: int) -> tuple[int, int]:

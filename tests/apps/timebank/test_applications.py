@@ -93,7 +93,7 @@ def test_who_has_too_few_hours_is_helped_all_the_same(world: World, card: Holder
 
 
 def test_the_card_of_somebody_who_died_goes_to_an_heir_the_rest_to_the_pool(world: World, card: Holder) -> None:  # noqa: F811
-    people.mark_left(person=world.li, by=world.worker, now=NOW)
+    people.record_departure(person=world.li, by=world.worker, now=NOW)
     with pytest.raises(Refusal, match="已经不在这里住"):
         meant("李志强", world.worker)
     assert card_of("李志强", world.worker) == card_of(str(card.account), world.worker) == world.li

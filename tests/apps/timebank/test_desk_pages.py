@@ -62,7 +62,7 @@ def test_a_donation_is_reversed_and_a_lost_card_replaced_once(world: World, card
 
 
 def test_a_member_joins_and_leaves_a_team(world: World) -> None:
-    team = groups.found_group(key="GH:team", kind="team", name="义工队", place=world.gh, by=SYSTEM, now=later())
+    team = groups.create_group(key="GH:team", kind="team", name="义工队", place=world.gh, by=SYSTEM, now=later())
     worker, address = signed_in("gh-worker", "secretary", world.gh), reverse("timebank:team", args=[team.uuid])
     assert worker.post(address, {"name": "王桂芳"}).status_code == 302
     assert len(worker.get(address).context["page"]) == 1

@@ -196,8 +196,8 @@ def test_help_confirmed_elsewhere_waits_once_and_is_judged_by_the_ledger(world: 
         planned_from=later(hours=1), planned_until=later(hours=2), began=later(hours=1), ended=later(hours=4),
     )  # fmt: skip
     told = events.HelpConfirmed((given,), later(hours=5))
-    events.publish(told)
-    events.publish(told)
+    events.publish_event(told)
+    events.publish_event(told)
     row = Help.objects.get()
     with pytest.raises(Refusal, match="另一位同事"):
         claims.approve(row=row, by=world.worker, now=later(days=1))

@@ -139,7 +139,8 @@ def test_hours_are_published_from_ten_helpers_on_and_rounded_down(world: World) 
     for number in range(10):
         credit(world, plan(world, f"2026-03-{10 + number} 09:00", 65, person(world, f"邻居{number}")))
     hours = [
-        figures.named("hours").ask("BG/GH/", day("2026-03-10"), day(last)) for last in ("2026-03-18", "2026-03-19")
+        figures.find_quotable_figure("hours").ask("BG/GH/", day("2026-03-10"), day(last))
+        for last in ("2026-03-18", "2026-03-19")
     ]
     assert hours == [None, 10]
     assert served.year(2026) == (served.Sum(10, 650, 10), [("桂花新村社区", served.Sum(10, 650, 10))])
@@ -171,6 +172,8 @@ def test_new_rules_begin_tomorrow_at_the_earliest_and_the_old_ones_end_the_day_b
 def test_the_words_of_a_request_go_184_days_after_it_was_decided(world: World) -> None:
     decided = {"state": "refused", "service": "visit", "asked_at": NOON, "decided_at": moment("2026-03-02 12:00")}
     Help.objects.create(served=world.wang, words="陪我说说话", **decided)
-    kept = retention.find("timebank.words")
-    assert [retention.step(kept, now=moment(now)) for now in ("2026-09-02 12:00", "2026-09-02 12:01")] == [0, 1]
+    kept = retention.find_retention_category("timebank.words")
+    assert [
+        retention.delete_expired_batch(kept, now=moment(now)) for now in ("2026-09-02 12:00", "2026-09-02 12:01")
+    ] == [0, 1]
     assert Help.objects.get().words == ""

@@ -9,7 +9,7 @@ from mulin.apps.timebank.models import Account, Holder, Posting
 from mulin.apps.timebank.queries import served
 from mulin.apps.timebank.queries.statement import statement_of
 from mulin.core.groups import actions as groups
-from mulin.core.people.actions import merge_people, take_apart
+from mulin.core.people.actions import merge_people, unmerge_people
 from mulin.core.people.models import Merge, Person
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import person
@@ -35,7 +35,7 @@ def merge(world: World, keep: Person, other: Person) -> None:  # noqa: F811
 
 
 def apart(world: World) -> None:  # noqa: F811
-    take_apart(merge=Merge.objects.get(), by=world.worker, now=later(days=6))
+    unmerge_people(merge=Merge.objects.get(), by=world.worker, now=later(days=6))
 
 
 def test_hours_go_over_and_come_back(world: World) -> None:  # noqa: F811
@@ -83,8 +83,8 @@ def test_one_certificate_covers_the_hours_of_both_records(world: World) -> None:
 
 
 def test_a_team_counts_the_hours_of_both_records_as_one_helper(world: World) -> None:  # noqa: F811
-    team = groups.found_group(key="t", kind="team", name="桂花义工队", place=world.gh, by=world.clerk, now=NOON)
-    groups.join(group=team, person=world.li, by=world.clerk, now=NOON)
+    team = groups.create_group(key="t", kind="team", name="桂花义工队", place=world.gh, by=world.clerk, now=NOON)
+    groups.add_group_member(group=team, person=world.li, by=world.clerk, now=NOON)
     earned(world)
     li, world.li = world.li, person(world, "李大爷")
     earned(world, start=30)

@@ -6,15 +6,15 @@ import pytest
 
 from mulin.apps.timebank import news
 from mulin.apps.timebank.actions import claims
-from mulin.core.news import Span
-from mulin.core.people.actions.consents import give_consent, withdraw_consent
+from mulin.core.news import NewsPeriod
+from mulin.core.people.actions.consents import record_consent, withdraw_consent
 from mulin.core.people.models import Purpose
 from tests.apps.timebank.test_earning import confirmed
 from tests.world import NOON, build, later
 
 
 def told(street: str) -> str:
-    return "".join(text for piece in news.pieces(Span(street, NOON, later(days=9))) for text in piece.text)
+    return "".join(text for piece in news.pieces(NewsPeriod(street, NOON, later(days=9))) for text in piece.text)
 
 
 @pytest.mark.django_db
@@ -24,7 +24,7 @@ def test_helpers_are_thanked_by_name_only_if_they_agreed() -> None:
     claims.approve(row=confirmed(world), by=world.colleague, now=later(hours=30))
     assert "合起来2小时" in told(world.street.path) or "多了2小时" in told(world.street.path)
     assert "李志强" not in told(world.street.path)
-    give_consent(person=world.li, purpose=Purpose.NEWS, wording="可以写到我", by=world.worker, now=later(hours=31))
+    record_consent(person=world.li, purpose=Purpose.NEWS, wording="可以写到我", by=world.worker, now=later(hours=31))
     assert "谢谢李志强。" in told(world.street.path)
     assert "王桂芳" not in told(world.street.path)
     withdraw_consent(person=world.li, purpose=Purpose.NEWS, by=world.worker, now=later(hours=32))

@@ -20,7 +20,7 @@ from mulin.apps.timebank.actions import (
 from mulin.apps.timebank.actions.helping import Plan
 from mulin.apps.timebank.models import Help, Holder
 from mulin.apps.timebank.queries.people import whose
-from mulin.core.people.actions.moving import mark_left, stay
+from mulin.core.people.actions.moving import record_departure, undo_departure
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import by_card, news, person, seen_by, tasks
 from tests.apps.timebank.test_earning import findings
@@ -57,7 +57,7 @@ def test_the_hours_go_to_whoever_gave_the_help(world: World, card: Holder, booke
 @pytest.mark.parametrize("dies", [False, True])
 def test_when_nobody_gives_it_the_hours_stay(world: World, card: Holder, booked: Help, *, dies: bool) -> None:
     if dies:
-        mark_left(person=booked.helper, by=world.worker, now=NOW)
+        record_departure(person=booked.helper, by=world.worker, now=NOW)
     else:
         helping.drop(row=booked, by=seen_by(booked.helper), now=NOW)
     assert "再给您找人" in news(world.li)
@@ -107,11 +107,11 @@ def test_a_lost_card_gets_one_new_number_and_keeps_its_savings(world: World, car
 
 
 def test_a_helper_wrongly_entered_as_dead_hears_that_her_appointment_is_off(world: World, booked: Help) -> None:
-    mark_left(person=booked.helper, by=world.worker, now=NOW)
+    record_departure(person=booked.helper, by=world.worker, now=NOW)
     other = Plan("hair", world.wang, world.li, later(days=4), OVER, from_card=True)
     helping.plan(said=other, row=Help.objects.get(pk=booked.pk), place_path=world.gh.path, by=world.worker, now=NOW)
     said: list[str] = []
-    stay(person=booked.helper, by=world.worker, now=NOW, report=said.append)
+    undo_departure(person=booked.helper, by=world.worker, now=NOW, report=said.append)
     assert "“理发”取消了" in news(booked.helper)
     assert said == ["约好本人去的那一次“理发”没有恢复：已经另作安排，或者时间过了。"]
 
@@ -119,8 +119,8 @@ def test_a_helper_wrongly_entered_as_dead_hears_that_her_appointment_is_off(worl
 def test_her_appointment_stands_again_if_nobody_has_taken_it_over(world: World, booked: Help) -> None:
     agreed = Help.objects.filter(pk=booked.pk).values("state", "helper", "planned_at", "planned_from", "planned_until")
     before = agreed.get()
-    mark_left(person=booked.helper, by=world.worker, now=NOW)
-    stay(person=booked.helper, by=world.worker, now=NOW)
+    record_departure(person=booked.helper, by=world.worker, now=NOW)
+    undo_departure(person=booked.helper, by=world.worker, now=NOW)
     assert agreed.get() == before
     assert "取消了" not in news(booked.helper)
     assert "再给您找人" not in news(world.li)
@@ -152,9 +152,9 @@ def test_the_question_who_is_meant_lets_a_retyped_name_through(world: World, boo
 
 
 def test_her_card_is_not_closed_after_a_mistaken_death(world: World, card: Holder) -> None:
-    mark_left(person=world.li, by=world.worker, now=NOW)
+    record_departure(person=world.li, by=world.worker, now=NOW)
     closing = applying.apply(person=world.li, kind="close", minutes=0, by=world.worker, now=NOW)
-    stay(person=world.li, by=world.worker, now=NOW)
+    undo_departure(person=world.li, by=world.worker, now=NOW)
     with pytest.raises(Refusal, match="已经定了"):
         applying.agree(row=closing, by=world.colleague, now=NOW)
     assert accounts.balance(card.account) == 120

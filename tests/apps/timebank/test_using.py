@@ -21,10 +21,10 @@ from mulin.apps.timebank.queries.sealed import Sealed, sealed
 from mulin.apps.timebank.queries.statement import statement_of
 from mulin.core.groups import actions as groups
 from mulin.core.groups.models import Group
-from mulin.core.news import Span
+from mulin.core.news import NewsPeriod
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
-from mulin.core.records.days import seal_day
+from mulin.core.records.days import record_daily_checksum
 from mulin.core.records.models import Chain
 from mulin.core.refusals import Refusal
 from tests.apps.timebank.test_earning import as_resident, confirmed, findings, third, world  # noqa: F401
@@ -108,7 +108,7 @@ def test_few_helpers_are_no_public_figure(world: World, card: Holder, monkeypatc
 
 def test_forgetting_her_leaves_the_ledger_whole_and_without_her(world: World, card: Holder) -> None:  # noqa: F811
     proving.certify(person=world.li, year=2026, by=world.worker, now=later(days=4))
-    part = next(holding for holding in personal_data.every() if holding.name == "timebank")
+    part = next(holding for holding in personal_data.list_personal_data_stores() if holding.name == "timebank")
     assert next(str(card.account) in row.text for row in part.lines(world.li))
     done = part.erase(world.li, world.worker, later(days=5))
     assert (done.gone, done.kept[0][0]) == (3, 1)
@@ -123,25 +123,25 @@ def test_forgetting_her_leaves_the_ledger_whole_and_without_her(world: World, ca
 def test_nobody_changes_the_ledger_and_who_takes_the_locks_away_is_found(world: World, card: Holder) -> None:  # noqa: F811
     anchoring.anchor()
     assert Chain.objects.get(name="hours").seq == Posting.objects.count()
-    day = seal_day(NOON.date(), now=later(days=3))
+    day = record_daily_checksum(NOON.date(), now=later(days=3))
     assert '"hours"' in day.heads
     last = Posting.objects.order_by("number").last()
     assert last is not None
     assert sealed() == Sealed(day.date, last.number, last.hash[:16], day.code)
     assert last.hash[:16] in Client().get(f"/hours/?row={last.number}").content.decode()
     assert last.hash[:16] in "".join(
-        text for piece in news.pieces(Span(world.street.path, NOON, later(days=9))) for text in piece.text
+        text for piece in news.pieces(NewsPeriod(world.street.path, NOON, later(days=9))) for text in piece.text
     )
     change = "UPDATE timebank_row SET minutes = 999 WHERE kind = 'earn'"
     with pytest.raises(DatabaseError), transaction.atomic():
         connection.cursor().execute(change)
     from mulin.core.records import appendonly  # noqa: PLC0415
 
-    appendonly.remove()
+    appendonly.remove_append_only_triggers()
     connection.cursor().execute(change)
     assert "内容被改动过" in "".join(findings())
-    appendonly.install()
-    assert not appendonly.missing()
+    appendonly.install_append_only_triggers()
+    assert not appendonly.list_missing_triggers()
 
 
 def test_what_was_held_and_forgotten_does_not_count(world: World, card: Holder) -> None:  # noqa: F811
@@ -173,7 +173,7 @@ def test_the_rules_of_today_stand_on_the_public_page(world: World) -> None:  # n
 
 
 def test_a_team_has_a_sum_and_nobody_in_it_a_figure(world: World, card: Holder) -> None:  # noqa: F811
-    team = groups.found_group(key="t", kind="team", name="桂花义工队", place=world.gh, by=world.clerk, now=NOON)
+    team = groups.create_group(key="t", kind="team", name="桂花义工队", place=world.gh, by=world.clerk, now=NOON)
     for person in (world.li, world.wang):
-        groups.join(group=team, person=person, by=world.clerk, now=NOON)
+        groups.add_group_member(group=team, person=person, by=world.clerk, now=NOON)
     assert served.teams(2026, Group.objects.filter(pk=team.pk)) == [(team, 2, served.Sum(1, 120, 1))]

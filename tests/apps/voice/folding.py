@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import UTC, datetime
 
 from mulin.apps.voice.rules import matter
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 
 
 def march(text: str) -> datetime:
@@ -15,7 +15,7 @@ def march(text: str) -> datetime:
 
 def step(state, verb: str, at: str = "03T12:00", **fact):
     payload = {name: one.isoformat() if isinstance(one, datetime) else one for name, one in fact.items()}
-    return matter.step(state, Line(verb, "system", "", march(at), payload))
+    return matter.step(state, EntryData(verb, "system", "", march(at), payload))
 
 
 def opened(**more):

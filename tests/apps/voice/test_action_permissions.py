@@ -40,11 +40,11 @@ from mulin.apps.voice.actions.transition import lock_matter
 from mulin.apps.voice.models import Commitment, Learnt, Matter, Sheet, Voice
 from mulin.apps.voice.rules import petition
 from mulin.core.gate import Viewer
-from mulin.core.groups.actions import appoint
-from mulin.core.people.actions import erase
+from mulin.core.groups.actions import appoint_to_office
+from mulin.core.people.actions import grant_erasure_request
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from tests.actions.lines import Open, Step
 from tests.actions.scene import Scene, who_may
 from tests.world import photo
@@ -60,8 +60,8 @@ UNCHECKED = {
     categories.decide: Step(matters.open_matter),
     opening.join: Step(joining.link),
     photos.drop_hers: Step(intake.withdraw),
-    personal_data.release: Step(erase, through=personal_data),
-    personal_data.shred_texts: Step(erase, through=personal_data),
+    personal_data.release: Step(grant_erasure_request, through=personal_data),
+    personal_data.shred_texts: Step(grant_erasure_request, through=personal_data),
 }
 
 
@@ -237,7 +237,7 @@ def test_answering(s: Scene) -> None:
     # A second unit with a promise of its own does not answer for that of the first.
     shared = open_matter(s)
     answering.promise(number=shared, what="换灯", due=day, by=unit, now=s.now)
-    with writing(**s.system) as writer:
+    with write_to_register(**s.system) as writer:
         held = lock_matter(writer, shared)
         promising.commit(held, name=str(uuid4()), owner=s.world.water, what="修水管", due=day)
         held.save_and_notify()
@@ -269,7 +269,7 @@ def test_judging(s: Scene) -> None:
     s.party("recorder", replace(s.worker, groups=frozenset()))
     s.party("caller", callback)
     s.party("unit's officer", person := s.person("物业经理"))
-    appoint(group=s.world.property, title="经理", person=person, starts_on=date(2024, 1, 1), **s.system)
+    appoint_to_office(group=s.world.property, title="经理", person=person, starts_on=date(2024, 1, 1), **s.system)
     do = partial(s.do, by=callback)
     judge = partial(do, judging.judge, heard=True, solved=True, satisfied=5)
     outsider = {"allowed": "voice.record and people.read but not unit", "by": s.secretary}

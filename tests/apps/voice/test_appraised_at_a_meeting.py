@@ -11,8 +11,8 @@ import pytest
 from mulin.apps.voice.actions import answering, intake, joining
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Commitment, Evaluation, Matter
-from mulin.core.events import CommitmentAppraised, publish
-from mulin.core.groups.actions import join
+from mulin.core.events import CommitmentAppraised, publish_event
+from mulin.core.groups.actions import add_group_member
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
 from tests.apps.reports.briefs import a_matter, done
@@ -28,7 +28,7 @@ def appraise(world: World, number: str, **changes: object) -> None:
         "GH-2026-000900-1", number, str(world.wang.uuid), heard=False, solved=True, satisfied=4,
         by=world.clerk.ref, groups=(), at=later(days=6),
     )  # fmt: skip
-    publish(replace(said, **changes))
+    publish_event(replace(said, **changes))
 
 
 def link_voice(world: World, number: str, speaker: Speaker) -> None:
@@ -52,7 +52,7 @@ def test_the_speakers_word_is_her_judgement(world: World, number: str, *, solved
         (False, solved, 4, "meeting", world.clerk.ref)
     ]
     assert Matter.objects.get().outcome == outcome
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_a_word_that_may_not_count_is_passed_over(world: World, number: str) -> None:
@@ -108,7 +108,7 @@ def test_who_wrote_the_units_answer_neither_enters_nor_gives_a_judgement(world: 
 
 
 def test_staff_of_the_unit_do_not_judge(world: World, number: str) -> None:
-    join(group=world.property, person=world.li, by=world.clerk, now=later())
+    add_group_member(group=world.property, person=world.li, by=world.clerk, now=later())
     done(world, number)
     with pytest.raises(Refusal, match="不参加评议"):
         appraise(world, number, person=str(world.li.uuid))

@@ -59,8 +59,10 @@ def caller_of(world: World) -> Client:
 
 def seen(viewer: Viewer) -> set[str]:
     """The numbers of the voices that the viewer sees; lists and single rows must agree."""
-    listed = set(gate.visible(Voice.objects.all(), viewer, "list").values_list("thread__number", flat=True))
-    assert listed == {voice.thread.number for voice in Voice.objects.all() if gate.may(viewer, "read", voice)}
+    listed = set(gate.filter_visible(Voice.objects.all(), viewer, "list").values_list("thread__number", flat=True))
+    assert listed == {
+        voice.thread.number for voice in Voice.objects.all() if gate.has_permission(viewer, "read", voice)
+    }
     return listed
 
 

@@ -16,7 +16,7 @@ from mulin.apps.voice.queries import categories as known
 from mulin.apps.voice.rules.categories import USUAL
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM, Grant, Viewer
-from mulin.core.jobs.running import run_one
+from mulin.core.jobs.running import run_next_job
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.apps.voice.test_main_job import clean, heard, opened
@@ -35,8 +35,8 @@ def _fresh() -> Iterator[None]:
 
 
 def learn(now: datetime = NOON) -> None:
-    jobs.ask(learning.NAME, by=SYSTEM, now=now)
-    job = run_one(lambda: now)
+    jobs.enqueue_job(learning.NAME, by=SYSTEM, now=now)
+    job = run_next_job(lambda: now)
     assert job is not None
     job.refresh_from_db()
     assert (job.state, job.failure) == ("done", "")

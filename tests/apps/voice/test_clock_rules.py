@@ -9,10 +9,10 @@ import pytest
 from mulin.apps.voice.rules import clock, rounds
 from mulin.apps.voice.rules.clock import Allowance
 from mulin.apps.voice.rules.month import Month, read
-from mulin.core.records.workdays import Calendar
+from mulin.core.records.workdays import WorkingCalendar
 from tests.apps.voice.folding import march
 
-HOLIDAY = Calendar({date(2026, 3, 4): False})
+HOLIDAY = WorkingCalendar({date(2026, 3, 4): False})
 
 
 @pytest.mark.parametrize(

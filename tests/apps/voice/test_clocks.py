@@ -19,16 +19,16 @@ from mulin.apps.voice.queries.timeline import story
 from mulin.apps.voice.rules import clock, news_words
 from mulin.apps.voice.rules.clock import Allowance
 from mulin.core.records import checks
-from mulin.core.records.days import ZONE, end_of, local_day
+from mulin.core.records.days import ZONE, end_of_day, to_local_date
 from mulin.core.records.holidays import NOTICES
-from mulin.core.records.workdays import Calendar
-from mulin.core.records.writing import lines_of
+from mulin.core.records.workdays import WorkingCalendar
+from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 from tests.world import NOON, World, later, photo
 
 FIRST = datetime(1986, 1, 1, tzinfo=UTC)
 moments = st.integers(0, 42 * 365 * 24 * 60).map(lambda minute: FIRST + timedelta(minutes=minute))
-KNOWN = Calendar({day: works for notice in NOTICES for day, works, _name in notice.days()})
+KNOWN = WorkingCalendar({day: works for notice in NOTICES for day, works, _name in notice.days()})
 
 
 def is_midnight(moment: datetime) -> bool:
@@ -40,7 +40,7 @@ def is_midnight(moment: datetime) -> bool:
 def test_a_due_day_ends_at_local_midnight_whatever_the_zone_did_that_year(start: datetime, days: int) -> None:
     end = clock.due(start, Allowance(days=days))
     assert is_midnight(end)
-    assert clock.last_day(end) == local_day(start) + timedelta(days=days)
+    assert clock.last_day(end) == to_local_date(start) + timedelta(days=days)
     assert end > start
 
 
@@ -49,7 +49,7 @@ def test_working_days_end_at_the_midnight_of_a_worked_day(start: datetime, days:
     end = clock.due(start, Allowance(working_days=days), KNOWN)
     assert is_midnight(end)
     assert KNOWN.is_working_day(clock.last_day(end))
-    assert KNOWN.count_working_days(local_day(start) + timedelta(days=1), clock.last_day(end)) == days
+    assert KNOWN.count_working_days(to_local_date(start) + timedelta(days=1), clock.last_day(end)) == days
     assert end >= clock.due(start, Allowance(days=days))
 
 
@@ -58,8 +58,8 @@ def test_a_pause_moves_days_by_days_and_breaking_it_off_never_gives_more(
     start: datetime, minutes: int, span: int, early: int
 ) -> None:
     at = start + timedelta(minutes=minutes)
-    until = local_day(at) + timedelta(days=span)
-    back_at = min(at + timedelta(minutes=early), end_of(until))
+    until = to_local_date(at) + timedelta(days=span)
+    back_at = min(at + timedelta(minutes=early), end_of_day(until))
     for allowance, working in (
         (Allowance(days=7), None),
         (Allowance(working_days=5), KNOWN),
@@ -120,7 +120,7 @@ def test_a_new_version_holds_from_its_day_and_old_matters_keep_theirs(world: Wor
     )
     assert get(before).round == 2
     assert clock.last_day(get(before).due_at) == date(2026, 3, 11)  # seven days as when it was opened, not five
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_a_version_ends_on_the_day_before_the_next_begins(world: World) -> None:
@@ -132,7 +132,7 @@ def test_a_version_ends_on_the_day_before_the_next_begins(world: World) -> None:
 def test_the_newspaper_calls_a_promise_late_only_after_its_day(world: World) -> None:
     number = opened(world)
     answering.promise(number=number, what="修", due=date(2026, 3, 5), by=world.unit, now=NOON)
-    lines = lines_of(get(number).thread)
+    lines = load_thread_entries(get(number).thread)
     on_the_day, after = (
         news_words.tell(number, "楼道灯不亮", "二楼", lines, voices=1, today=date(2026, 3, day)).deck for day in (5, 6)
     )
@@ -174,7 +174,7 @@ def test_an_older_voice_moves_the_end_by_whole_days(world: World) -> None:
     end = get(number).due_at
     assert is_midnight(end)
     assert clock.last_day(end) == date(2026, 3, 9)
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_pauses_are_limited_in_all_and_a_pause_broken_off_counts_what_it_took(world: World) -> None:
@@ -183,7 +183,7 @@ def test_pauses_are_limited_in_all_and_a_pause_broken_off_counts_what_it_took(wo
     with pytest.raises(Refusal, match="最晚停到 2026-03-08"):
         clocks.pause(number=number, reason="party", until=date(2026, 3, 9), text="", by=world.worker, now=NOON)
     clocks.pause(number=number, reason="party", until=date(2026, 3, 8), text="出差", by=world.worker, now=NOON)
-    assert get(number).due_at == later(hours=24) + (end_of(date(2026, 3, 8)) - NOON)
+    assert get(number).due_at == later(hours=24) + (end_of_day(date(2026, 3, 8)) - NOON)
     clocks.resume(number=number, by=world.worker, now=later(days=2))
     assert get(number).due_at == later(days=3)
     with pytest.raises(Refusal, match="还能停 5 天"):
@@ -195,7 +195,7 @@ def test_pauses_are_limited_in_all_and_a_pause_broken_off_counts_what_it_took(wo
     with pytest.raises(Refusal, match="已经停满"):
         clocks.pause(number=number, reason="party", until=date(2026, 3, 9), text="", by=world.worker, now=later(days=7))
     assert get(number).paused_until is None
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_a_promise_during_a_pause_keeps_its_day(world: World) -> None:
@@ -204,7 +204,7 @@ def test_a_promise_during_a_pause_keeps_its_day(world: World) -> None:
     answering.promise(number=number, what="修", due=date(2026, 3, 25), by=world.unit, now=later(days=1))
     clocks.resume(number=number, by=world.worker, now=later(days=2))
     assert clock.last_day(get(number).due_at) == date(2026, 3, 25)
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def told(number: str) -> list[str]:
@@ -226,9 +226,9 @@ def test_late_goes_up_one_step_at_a_time_and_never_twice(world: World) -> None:
     assert "过了最迟的 3月9日 才承诺" in [line.what for line in story(get(number).thread)]
     matters.agree_date(number=number, agreed=True, by=world.worker, now=after_a_week)
     assert get(number).told == 0
-    assert clocks.tell_late(now=end_of(date(2026, 3, 20)) + timedelta(hours=25)) == 1
+    assert clocks.tell_late(now=end_of_day(date(2026, 3, 20)) + timedelta(hours=25)) == 1
     assert len(told(number)) == 4
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_danger_is_told_the_minute_it_is_late(world: World) -> None:
@@ -247,7 +247,7 @@ def test_an_answer_is_judged_for_seven_days_and_called_broken_for_ninety_more(wo
         answering.deliver(number=number, commitment=promise, text="修好了", photos=[Photo(photo())], **answer)
     else:
         answering.explain(number=number, text="办不了", ground="没钱", **answer)
-    end, last, second = end_of(date(2026, 3, 9)), end_of(date(2026, 6, 7)), timedelta(seconds=1)
+    end, last, second = end_of_day(date(2026, 3, 9)), end_of_day(date(2026, 6, 7)), timedelta(seconds=1)
     assert [judging.close_windows(now=at) for at in (end - second, end)] == [0, 1]
     assert [may_say_again(get(number), now=at) for at in (last, last + second)] == [True, False]
     again = {"voice": number, "text": "又坏了", "by": world.worker}

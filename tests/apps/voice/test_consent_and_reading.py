@@ -66,7 +66,7 @@ def test_words_agreed_to_on_a_slip_go_when_she_says_no_at_the_counter(world: Wor
     assert (entry.thread, entry.on_behalf_of) == (voice.thread, str(world.wang.uuid))
     other.refresh_from_db()
     assert other.words_public, "somebody else's yes stands"
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_a_page_that_is_kept_for_others_lets_her_words_go_at_once(
@@ -114,8 +114,10 @@ def test_a_childs_words_are_public_only_with_her_guardian(world: World) -> None:
         intake.consent(number=voice.thread.number, public=True, by=world.worker, now=now)
     day = timezone.localdate()
     trust = {"principal": world.wang, "delegate": world.li, "purposes": ["words"], "starts_on": day}
-    people.delegate(**trust, by=world.worker, now=now)
-    people.give_consent(person=world.wang, purpose="words", wording="可以", given_by=world.li, by=world.worker, now=now)
+    people.create_delegation(**trust, by=world.worker, now=now)
+    people.record_consent(
+        person=world.wang, purpose="words", wording="可以", given_by=world.li, by=world.worker, now=now
+    )
     assert intake.consent(number=voice.thread.number, public=True, by=world.worker, now=timezone.now()).words_public
 
 
@@ -124,7 +126,7 @@ def test_a_number_is_not_shown_once_she_took_it_back(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     where = f"/desk/phone/{voice.thread.number}/"
     assert world.wang.phone in worker.post(where).content.decode()
-    people.give_consent(person=world.wang, purpose="contact", wording="可以打", by=world.worker, now=timezone.now())
+    people.record_consent(person=world.wang, purpose="contact", wording="可以打", by=world.worker, now=timezone.now())
     assert world.wang.phone in worker.post(where).content.decode()
     people.withdraw_consent(person=world.wang, purpose="contact", by=world.worker, now=timezone.now())
     looked = Look.objects.count()

@@ -9,7 +9,7 @@ from django.test import Client
 
 from mulin.apps.voice.actions import intake, joining
 from mulin.apps.voice.models import Commitment, Matter
-from mulin.core.events import MeetingDecided, ResolutionInForce, publish
+from mulin.core.events import MeetingDecided, ResolutionInForce, publish_event
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
 from tests.apps.reports.briefs import a_matter
@@ -22,9 +22,9 @@ DUTY = "7b0e51f6-37a5-4d3c-8e0d-2f5a4c8b7a10"
 def decided(world: World, number: str) -> None:
     """A meeting talked about it and resolved who does what by when."""
     now = later(days=3)
-    publish(MeetingDecided("GH-2026-000900-1", number, "先修东门那一段", world.clerk.ref, now))
+    publish_event(MeetingDecided("GH-2026-000900-1", number, "先修东门那一段", world.clerk.ref, now))
     water = str(world.water.uuid)
-    publish(
+    publish_event(
         ResolutionInForce("GH-2026-000901-2", DUTY, number, water, "修东门水管", date(2026, 4, 1), world.clerk.ref, now)
     )
 
@@ -36,7 +36,7 @@ def test_the_decision_and_its_promise_stand_on_the_matter(world: World) -> None:
     for said in ("会议 GH-2026-000900-1 议过了", "先修东门那一段", "按决议 GH-2026-000901-2，承诺 ", "修东门水管"):
         assert said in page
     assert Matter.objects.get().phase == "promised"
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_of_a_merged_matter_they_stand_where_it_goes_on(world: World) -> None:
@@ -45,7 +45,7 @@ def test_of_a_merged_matter_they_stand_where_it_goes_on(world: World) -> None:
     decided(world, away)
     assert Commitment.objects.get().matter.thread.number == home
     assert "先修东门那一段" in Client().get(f"/t/{home}/").content.decode()
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_what_a_meeting_resolved_is_not_merged_away(world: World) -> None:
@@ -58,6 +58,6 @@ def test_what_a_meeting_resolved_is_not_merged_away(world: World) -> None:
 def test_a_duty_that_names_her_door_comes_into_force_without_it(world: World) -> None:
     number = a_matter(world, "水管漏", intake.Speaker(person=world.wang))
     duty = (DUTY, number, str(world.water.uuid), "修3幢201的水管", date(2026, 4, 1))
-    publish(ResolutionInForce("GH-2026-000901-2", *duty, world.clerk.ref, later(days=3)))
+    publish_event(ResolutionInForce("GH-2026-000901-2", *duty, world.clerk.ref, later(days=3)))
     assert Matter.objects.get().phase == "promised"
     assert "3幢201" not in Client().get(f"/t/{number}/").text

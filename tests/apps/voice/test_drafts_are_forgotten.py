@@ -56,23 +56,25 @@ def secretary(world: World, page: str, **typed: str) -> Typing:
 
 
 def meeting(world: World, *, called: bool = False) -> str:
-    made = meetings.open_meeting(kind=Meeting.Kind.TALK, title="停车", place=world.gh, by=SYSTEM, now=later())
+    made = meetings.create_meeting(kind=Meeting.Kind.TALK, title="停车", place=world.gh, by=SYSTEM, now=later())
     number: str = made.thread.number
     if called:
-        meetings.call(number=number, starts_at=later(hours=1), room="二楼", notice="都来", by=SYSTEM, now=later())
-        meetings.sign_in(number=number, name="路过的人", capacity="guest", by=SYSTEM, now=later(hours=1))
+        meetings.call_meeting(
+            number=number, starts_at=later(hours=1), room="二楼", notice="都来", by=SYSTEM, now=later()
+        )
+        meetings.sign_in_attendee(number=number, name="路过的人", capacity="guest", by=SYSTEM, now=later(hours=1))
     return number
 
 
 def held(world: World) -> str:
     number = meeting(world, called=True)
-    meetings.close(number=number, summary="定了换灯。", by=SYSTEM, now=later(hours=2))
+    meetings.close_meeting(number=number, summary="定了换灯。", by=SYSTEM, now=later(hours=2))
     return number
 
 
 def agenda(world: World) -> str:
     number = meeting(world)
-    meetings.add_item(number=number, title="停车", by=SYSTEM, now=later())
+    meetings.add_agenda_item(number=number, title="停车", by=SYSTEM, now=later())
     return number
 
 

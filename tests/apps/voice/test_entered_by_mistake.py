@@ -39,14 +39,14 @@ def test_it_keeps_its_number_and_is_in_no_list_and_no_figure(world: World) -> No
     assert [row.pk for row in requests.requests(requests.Asked())] == [right.pk]
     assert [row["status"] for row in requests.shown(requests.requests(requests.Asked(numbers=(number,))))] == ["closed"]
     day = NOON.date()
-    heard = figures.named("heard")
+    heard = figures.find_quotable_figure("heard")
     assert heard
     assert heard.ask("BG/GH/", day, day) == 1
     assert month.KINDS["heard"].rows(Month(day.year * 100 + day.month), NOON).count() == 1
     assert count_overview(world.clerk, span=1, now=later(minutes=6)).channels.total() == 1
     assert len(topics.grouped(later(minutes=6))[1]) == 1
-    assert not search.matching(Voice.objects.all(), "voice", "狗叫")
-    assert list(checks.findings()) == []
+    assert not search.filter_by_search(Voice.objects.all(), "voice", "狗叫")
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_the_register_says_so_without_words(world: World) -> None:
@@ -58,7 +58,7 @@ def test_the_register_says_so_without_words(world: World) -> None:
 
 def test_the_nightly_count_misses_a_mistake_that_no_entry_tells(world: World) -> None:
     Voice.objects.filter(pk=say(world).pk).update(state="mistake")
-    assert any("录入有误" in finding.what for finding in checks.findings())
+    assert any("录入有误" in finding.what for finding in checks.run_integrity_checks())
 
 
 def test_what_was_built_on_stays(world: World) -> None:
@@ -100,8 +100,8 @@ def test_its_pages_say_so(world: World) -> None:
 def test_its_words_are_kept_a_month(world: World) -> None:
     voice = say(world, where="三幢门口")
     mistaken.entered_by_mistake(number=voice.thread.number, by=world.worker, now=NOON)
-    assert "voice.mistakes" not in {name for name, gone in retention.run(now=later(days=30)) if gone}
-    assert ("voice.mistakes", 1) in retention.run(now=later(days=31))
+    assert "voice.mistakes" not in {name for name, gone in retention.delete_all_expired(now=later(days=30)) if gone}
+    assert ("voice.mistakes", 1) in retention.delete_all_expired(now=later(days=31))
     voice.refresh_from_db()
     assert (voice.where, voice.words.text) == ("", "")
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []

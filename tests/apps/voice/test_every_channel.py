@@ -82,7 +82,7 @@ def test_a_flood_is_held_by_its_sender_and_is_one_heap(door: Door, monkeypatch: 
     assert all(door.refused in one.said for one in answers[taken:])
     assert all("楼下垃圾站太臭了" in html.unescape(one.said) for one in answers[taken:] if "textarea" in one.said)
     assert list(voices.fold_same_words(voices.waiting(door.world.worker)).values_list("same", flat=True)) == [taken]
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_whom_her_card_let_in_is_not_asked_who_she_is_and_sees_what_is_alike_at_home(

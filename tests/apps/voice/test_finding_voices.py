@@ -42,16 +42,16 @@ def open_one(world: World, voice: Voice) -> Matter:
 
 
 def voices(words: str, **more: object) -> list[int]:
-    rows = search_index.matching(Voice.objects.all(), search.VOICE, words, **more)  # type: ignore[arg-type]
+    rows = search_index.filter_by_search(Voice.objects.all(), search.VOICE, words, **more)  # type: ignore[arg-type]
     return [row.pk for row in rows]
 
 
 def found(words: str) -> list[int]:
-    return [row.pk for row in search_index.matching(Matter.objects.all(), search.MATTER, words)]
+    return [row.pk for row in search_index.filter_by_search(Matter.objects.all(), search.MATTER, words)]
 
 
 def wrong() -> list[str]:
-    return [one.what for one in checks.findings()]
+    return [one.what for one in checks.run_integrity_checks()]
 
 
 def test_a_voice_is_found_by_all_that_was_said(world: World) -> None:
@@ -86,7 +86,7 @@ def test_what_is_shredded_is_found_no_more(world: World) -> None:
     assert voices("狗叫") == [kept.pk]
     hers = say(world, "狗叫四", speaker=Speaker(person=world.wang))
     assert voices("狗叫") == [hers.pk, kept.pk]
-    erasing.forget(person=world.wang, by=world.worker, now=timezone.now())
+    erasing.erase_person(person=world.wang, by=world.worker, now=timezone.now())
     assert voices("狗叫") == [kept.pk]
     assert not wrong()
 
@@ -94,14 +94,14 @@ def test_what_is_shredded_is_found_no_more(world: World) -> None:
 def test_the_check_sees_what_does_not_fit_and_reindex_mends_it(world: World) -> None:
     one, two, three = say(world, "路灯甲"), say(world, "路灯乙"), say(world, "路灯丙")
     assert not wrong()
-    Findable.objects.filter(id=search_index.kinds.first(search.VOICE) + one.pk).delete()
-    search_index.index(search.VOICE, two.pk, "别的话")
-    search_index.index(search.VOICE, three.pk + 7, "多出来的")
-    search_index.index("no such kind", 1, "没人认识")
+    Findable.objects.filter(id=search_index.kinds.compute_key_range_start(search.VOICE) + one.pk).delete()
+    search_index.index_search_text(search.VOICE, two.pk, "别的话")
+    search_index.index_search_text(search.VOICE, three.pk + 7, "多出来的")
+    search_index.index_search_text("no such kind", 1, "没人认识")
     found = wrong()
     for what in ("找不到它", "和原文不一样", "原文已经没有了", "不知道是什么"):
         assert [line for line in found if what in line], what
-    search_index.rebuild()
+    search_index.rebuild_search_index()
     assert not wrong()
     assert voices("路灯") == [three.pk, two.pk, one.pk]
 
@@ -138,5 +138,5 @@ def test_a_full_text_table_that_does_not_fit_its_rows_is_seen(world: World) -> N
         with connection.cursor() as cursor:
             cursor.execute("UPDATE records_findable SET terms = 'aaaabbbb:1'")
         assert [line for line in wrong() if "和原文不一样" in line]
-    search_index.rebuild()
+    search_index.rebuild_search_index()
     assert not wrong()

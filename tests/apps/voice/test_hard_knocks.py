@@ -44,7 +44,7 @@ def kill(times: int, home: Path) -> None:
     connection.close()
     assert len(acknowledged) >= times
     assert set(acknowledged) <= set(Voice.objects.values_list("thread__number", flat=True))
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.mark.django_db(transaction=True)
@@ -86,7 +86,7 @@ def test_forty_at_once_and_the_same_button_pressed_eight_times(crowd: World) -> 
     numbers = set(Voice.objects.values_list("thread__number", flat=True))
     assert Voice.objects.count() == len(numbers) == 41
     assert Entry.objects.filter(verb="heard").count() == 41
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.mark.django_db

@@ -13,12 +13,12 @@ from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.records import attachments, checks, retention
 from mulin.core.records.models import Attachment, Entry, Sealed
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from tests.world import NOON, World, build, later, photo
 
 pytestmark = pytest.mark.django_db
 YEARS = 10_958
-WORDS = next(kept for kept in retention.every() if kept.name == "voice.words")
+WORDS = next(kept for kept in retention.list_data_categories() if kept.name == "voice.words")
 
 
 @pytest.fixture
@@ -75,9 +75,9 @@ def settle(world: World, at: datetime) -> Voice:
 
 def run(now: datetime) -> dict[str, int]:
     """What goes in the night, and the words: archives, which go only when two people agreed."""
-    gone = {name: gone for name, gone in retention.run(now=now) if gone and name.startswith("voice.")}
+    gone = {name: gone for name, gone in retention.delete_all_expired(now=now) if gone and name.startswith("voice.")}
     assert "voice.words" not in gone
-    words = retention.step(WORDS, now=now)
+    words = retention.delete_expired_batch(WORDS, now=now)
     return gone | ({"voice.words": words} if words else {})
 
 
@@ -93,7 +93,7 @@ def test_words_of_a_closed_matter_may_go_after_thirty_years(world: World, age: i
     assert run(later(days=age)) == ({"voice.words": 1} if due else {})
     assert texts() == ({"还没有人理"} if due else {"还没有人理", "灯坏了", "亮了"})
     assert Voice.objects.filter(speaker=None).count() == due
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
     waiting.refresh_from_db()
     assert waiting.state == Voice.State.WAITING
     assert run(later(days=age)) == {}
@@ -123,32 +123,32 @@ def test_answered_and_withdrawn_words_go_too(world: World) -> None:
     assert texts() == {"二"}
     assert run(later(days=YEARS + 11)) == {"voice.words": 1}
     assert texts() == set()
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_files_of_what_was_taken_back_go_after_thirty_days(world: World) -> None:
     kept, taken = say(world, NOON), say(world, NOON)
     for voice in (kept, taken):
-        with writing(by=world.worker, now=NOON) as writer:
-            row = attachments.keep(voice.thread, photo(), role="voice", now=NOON)
+        with write_to_register(by=world.worker, now=NOON) as writer:
+            row = attachments.create_attachment(voice.thread, photo(), role="voice", now=NOON)
             writer.add_entry(voice.thread, "corrected", {"photos": [row.sha256]})
     intake.withdraw(number=taken.thread.number, by=world.worker, now=NOON)
     assert run(later(days=30)) == {}
     assert run(later(days=31)) == {"voice.files": 1}
     assert Attachment.objects.get().thread == kept.thread
     assert Entry.objects.filter(thread=taken.thread, verb="redacted").exists()
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_who_left_is_not_forgotten_while_her_words_are_kept(world: World) -> None:
     voice = say(world, NOON)
     Person.objects.filter(pk=world.wang.pk).update(left_on=NOON.date())
-    assert world.wang not in personal_data.not_busy(Person.objects.all())
-    gone = dict(retention.run(now=later(days=800)))
+    assert world.wang not in personal_data.exclude_people_with_open_items(Person.objects.all())
+    gone = dict(retention.delete_all_expired(now=later(days=800)))
     assert gone["people.left"] == 0
     intake.answer(number=voice.thread.number, text="这样办", by=world.worker, now=later(days=800))
-    assert dict(retention.run(now=later(days=801)))["people.left"] == 0
-    assert retention.step(WORDS, now=later(days=801 + YEARS)) == 1
-    assert dict(retention.run(now=later(days=801 + YEARS)))["people.left"] == 1
+    assert dict(retention.delete_all_expired(now=later(days=801)))["people.left"] == 0
+    assert retention.delete_expired_batch(WORDS, now=later(days=801 + YEARS)) == 1
+    assert dict(retention.delete_all_expired(now=later(days=801 + YEARS)))["people.left"] == 1
     assert not Person.objects.filter(pk=world.wang.pk).exists()
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())

@@ -12,7 +12,7 @@ from mulin.apps.voice.actions import answering, matters
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.relayed import Relayed
 from mulin.core.access.models import Login
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.apps.voice.test_main_job import clean, heard
@@ -44,7 +44,7 @@ def test_the_form_asks_and_the_register_and_the_units_page_show_it(world: World)
     assert Matter.objects.get().phase == "asked"
     manager = Login.objects.get(username="unit-gh-property")
     assert worker.post(act, {"told_by": f"login:{manager.uuid}", "told_at": at}).status_code == 302
-    day = (local_day(timezone.now()) + timedelta(days=2)).isoformat()
+    day = (to_local_date(timezone.now()) + timedelta(days=2)).isoformat()
     sent = {"text": "换灯", "due": day, "told_by": "duty", "told_at": at, "key": "k"}
     assert worker.post(f"/desk/matter/{number}/promise/", sent).status_code == 302
     said = {entry.verb: json.loads(entry.payload) for entry in Entry.objects.filter(verb__in=["accepted", "promised"])}

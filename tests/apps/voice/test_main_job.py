@@ -70,7 +70,7 @@ def holder_of(slip: intake.Slip) -> Viewer:
 
 
 def clean() -> bool:
-    return list(checks.findings()) == []
+    return list(checks.run_integrity_checks()) == []
 
 
 def test_an_old_resident_says_it_is_solved(world: World) -> None:

@@ -14,14 +14,14 @@ from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.core.access.models import Look
 from mulin.core.people.models import Person
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
 from tests.world import World, photo
 
 
 def due(days: int) -> str:
-    return (local_day(timezone.now()) + timedelta(days=days)).isoformat()
+    return (to_local_date(timezone.now()) + timedelta(days=days)).isoformat()
 
 
 def line(world: World, **more: str) -> dict[str, str]:
@@ -104,7 +104,7 @@ def test_from_the_counter_to_the_judged_result(world: World) -> None:
     matter = Matter.objects.get()
     assert (matter.level, matter.holder) == (1, world.committee)
     assert "没有解决，重新打开" in resident.get(f"/t/{number}/").content.decode()
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_slip_by_phone_without_an_account(world: World) -> None:
@@ -161,7 +161,7 @@ def test_forty_slips_an_interruption_and_one_print_run(world: World) -> None:
     assert Voice.objects.filter(slip_printed_at__isnull=True).count() == 0
     voice = Voice.objects.first()
     assert voice is not None
-    assert local_day(voice.heard_at).isoformat() == yesterday
+    assert to_local_date(voice.heard_at).isoformat() == yesterday
     assert voice.due_at == voice.recorded_at + timedelta(hours=24)
 
 
@@ -232,7 +232,7 @@ def test_who_rings_sees_the_number_and_it_is_written_down(world: World) -> None:
     )  # fmt: skip
     assert signed_in("yx-worker", "worker", world.yx).post(f"/desk/phone/{number}/").status_code == 404
     assert Look.objects.count() == 1
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_unit_that_says_no_lands_on_its_own_table(world: World) -> None:

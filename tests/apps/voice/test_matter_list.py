@@ -14,7 +14,7 @@ from django.utils import timezone
 from mulin.apps.voice.actions import answering, intake, judging, matters
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.core.groups.models import Group
-from mulin.core.records.days import local_day, midnight
+from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.models import Entry
 from tests.browsers import signed_in
 from tests.world import NOON, World, later, photo
@@ -93,8 +93,8 @@ def test_each_filter_keeps_exactly_its_rows(world: World) -> None:
 
 
 def test_one_firms_overdue_matters_of_last_month_are_two_links_from_the_overdue_view(world: World) -> None:
-    month_ends = local_day(timezone.now()).replace(day=1) - timedelta(days=1)
-    last_month = midnight(month_ends.replace(day=1)) + timedelta(hours=9)
+    month_ends = to_local_date(timezone.now()).replace(day=1) - timedelta(days=1)
+    last_month = start_of_day(month_ends.replace(day=1)) + timedelta(hours=9)
     older = open_matter(world, "更早的", last_month - timedelta(days=1), world.property)
     wanted = open_matter(world, "上月的", last_month, world.property)
     other = open_matter(world, "别家的", last_month, world.water)

@@ -13,10 +13,10 @@ from django.utils.translation import override
 
 from mulin.apps.voice.queries.timeline import story
 from mulin.core.gate import SYSTEM
-from mulin.core.groups.actions import edit_group
-from mulin.core.places.actions import rename
+from mulin.core.groups.actions import update_group
+from mulin.core.places.actions import rename_place
 from mulin.core.records.models import Entry, Thread
-from mulin.core.records.writing import read
+from mulin.core.records.writing import parse_entry_rows
 from tests.browsers import signed_in
 from tests.pages.samples import WORLD
 from tests.portal.api.rows import matter
@@ -29,8 +29,8 @@ WHO = {"gh-worker": "worker", "office-1": "office"}
 @pytest.fixture
 def number(world: World) -> str:
     cache.clear()
-    edit_group(group=world.property, name=UNIT, name_en=UNIT_EN, by=SYSTEM, now=NOON)
-    rename(place=world.gh, name=world.gh.name, name_en=PLACE_EN, by=SYSTEM, now=NOON)
+    update_group(group=world.property, name=UNIT, name_en=UNIT_EN, by=SYSTEM, now=NOON)
+    rename_place(place=world.gh, name=world.gh.name, name_en=PLACE_EN, by=SYSTEM, now=NOON)
     return matter(world, "楼道灯")
 
 
@@ -45,7 +45,7 @@ def test_the_story_in_english_and_what_is_hashed_in_chinese(number: str) -> None
         assert any(UNIT_EN in line.what for line in story(thread))
         assert not any(UNIT in line.what + line.who for line in story(thread))
     assert any(UNIT in line.what for line in story(thread))
-    asked = next(line for line in read(Entry.objects.filter(thread=thread)) if line.verb == "asked")
+    asked = next(line for line in parse_entry_rows(Entry.objects.filter(thread=thread)) if line.verb == "asked")
     assert asked.payload["to_name"] == UNIT
 
 

@@ -6,13 +6,13 @@ from datetime import timedelta
 
 from mulin.apps.voice import news
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.core.news import Piece, Span
+from mulin.core.news import NewsPeriod, Story
 from tests.apps.reports.briefs import PRIVATE, QUOTED, a_matter, delivered, two_matters
 from tests.world import NOON, World, later
 
 
-def offered(world: World, days: float = 7, since: float = 0, path: str = "") -> dict[str, Piece]:
-    span = Span(path or world.street.path, NOON + timedelta(days=since), later(days=days))
+def offered(world: World, days: float = 7, since: float = 0, path: str = "") -> dict[str, Story]:
+    span = NewsPeriod(path or world.street.path, NOON + timedelta(days=since), later(days=days))
     return {piece.key: piece for piece in news.pieces(span)}
 
 

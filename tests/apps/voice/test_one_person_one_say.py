@@ -19,10 +19,10 @@ from mulin.apps.voice.queries import voices
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import SLIPS
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.actions import join
-from mulin.core.people.actions.merging import latest, merge_people, take_apart
+from mulin.core.groups.actions import add_group_member
+from mulin.core.people.actions.merging import find_undoable_merge, merge_people, unmerge_people
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.apps.voice.test_main_job import clean, delivered, heard, opened
@@ -214,7 +214,7 @@ def test_with_her_card_a_join_is_hers_and_counts_with_what_she_said(world: World
 
 def test_staff_of_the_unit_never_judge_as_residents_neither(world: World) -> None:
     numbers = matter_of(world, [Speaker(person=world.li), Speaker(person=world.wang)])
-    join(group=world.property, person=world.li, by=SYSTEM, now=later())
+    add_group_member(group=world.property, person=world.li, by=SYSTEM, now=later())
     for by, how in ((slip_of(numbers[0]), "slip"), (by_card(world.li), "card"), (world.callback, "phone")):
         with pytest.raises(Refusal, match="单位"):
             say(numbers[0], by=by, how=how)
@@ -232,9 +232,9 @@ def test_two_records_of_one_person_are_one_say_from_the_merge_on_until_they_are_
     numbers = matter_of(world, [Speaker(person=world.wang), Speaker(person=world.li), Speaker()])
     kept = merge_people(keep=world.wang, other=world.li, by=world.worker, now=later(hours=25))
     assert the_matter().speaker_count == 2
-    merge = latest(kept)
+    merge = find_undoable_merge(kept)
     assert merge is not None
-    take_apart(merge=merge, by=world.worker, now=later(hours=26))
+    unmerge_people(merge=merge, by=world.worker, now=later(hours=26))
     assert the_matter().speaker_count == 3
     say(numbers[0], solved=False)
     say(numbers[1], solved=True)
@@ -279,7 +279,7 @@ def test_followers_and_speakers_stay_what_they_are_when_matters_merge_and_split(
 
 
 def test_a_member_of_the_staff_is_found_by_her_name_and_number_too(world: World) -> None:
-    join(group=world.property, person=world.li, by=SYSTEM, now=later())
+    add_group_member(group=world.property, person=world.li, by=SYSTEM, now=later())
     numbers = matter_of(world, [Speaker(name=world.li.name, phone=world.li.phone), Speaker()])
     with pytest.raises(Refusal, match="单位"):
         say(numbers[0])
@@ -288,7 +288,7 @@ def test_a_member_of_the_staff_is_found_by_her_name_and_number_too(world: World)
 def test_what_the_page_thanks_her_for_is_her_own_answer(world: World) -> None:
     now = timezone.now()
     numbers = matter_of(world, [Speaker(), Speaker()], done=False)
-    promised = answering.promise(number=numbers[0], what="换灯", due=local_day(now), by=world.unit, now=now)
+    promised = answering.promise(number=numbers[0], what="换灯", due=to_local_date(now), by=world.unit, now=now)
     answering.deliver(
         number=numbers[0],
         commitment=Commitment.objects.get(matter=promised).uuid,

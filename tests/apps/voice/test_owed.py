@@ -24,7 +24,7 @@ def number(world: World) -> str:
 
 
 def tasks(viewer: Viewer, days: int) -> dict[str, date]:
-    found = owed.waiting(viewer, now=later(days=days))
+    found = owed.list_open_tasks(viewer, now=later(days=days))
     return {task.kind.name: task.due for task in found if task.kind.name.startswith("voice.")}
 
 

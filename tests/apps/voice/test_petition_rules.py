@@ -8,12 +8,12 @@ import pytest
 
 from mulin.apps.voice.rules import petition
 from mulin.apps.voice.rules.petition import ACCEPTED, ANSWERED, DECLINED, EXTENDED, RECEIVED, SERVED
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 
 
 def line(verb, day, **fact):
-    return Line(verb, "system", "", datetime.fromisoformat(f"2026-{day}T00:30+08:00").astimezone(UTC), fact)
+    return EntryData(verb, "system", "", datetime.fromisoformat(f"2026-{day}T00:30+08:00").astimezone(UTC), fact)
 
 
 def served(day, today="", way="hand"):

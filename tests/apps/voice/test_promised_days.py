@@ -17,9 +17,9 @@ from mulin.apps.voice.queries.matters import in_state
 from mulin.apps.voice.queries.unit import count_matters, list_matters
 from mulin.apps.voice.rules.clock import last_day
 from mulin.apps.voice.rules.matter import fold
-from mulin.core.events import ResolutionInForce, publish
+from mulin.core.events import ResolutionInForce, publish_event
 from mulin.core.records import checks
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
 from tests.world import NOON, World, later, photo
@@ -88,7 +88,7 @@ def test_a_later_day_for_one_promise_moves_no_other(world: World, two: str) -> N
     ask(world, two, 55)
     agree(world, two)
     assert due() == {FENCE: on(1), BED: on(55)}
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_the_nearest_unkept_promise_is_the_clock(world: World, two: str) -> None:
@@ -99,7 +99,7 @@ def test_the_nearest_unkept_promise_is_the_clock(world: World, two: str) -> None
     answering.deliver(number=two, commitment=fence, text="围好了", photos=[PHOTO], by=world.unit, now=later(days=3))
     assert not is_late(two, later(days=3))
     assert last_day(Matter.objects.get().due_at) == on(40)
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_an_earlier_day_counts_at_once_and_a_later_one_when_the_community_agreed(world: World, two: str) -> None:
@@ -131,7 +131,7 @@ def test_further_ahead_than_the_class_allows_counts_only_when_agreed(world: Worl
     assert is_late(number, later(days=61))
     agree(world, number, later(days=62))
     assert last_day(Matter.objects.get().due_at) == on(100)
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_a_milestone_that_was_missed_is_late_until_the_next_is_agreed_to(world: World, number: str) -> None:
@@ -149,7 +149,7 @@ def test_a_milestone_that_was_missed_is_late_until_the_next_is_agreed_to(world: 
     assert is_late(number, later(days=55))
     agree(world, number, later(days=56))
     assert due() == {BED: on(90)}
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_a_milestone_in_three_years_does_not_stop_the_clock(world: World, number: str) -> None:
@@ -157,7 +157,7 @@ def test_a_milestone_in_three_years_does_not_stop_the_clock(world: World, number
     assert is_late(number, later(days=61))
     agree(world, number, later(days=61))
     assert last_day(Matter.objects.get().due_at) == on(900)
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_a_pause_moves_every_open_promise_and_its_early_end_moves_them_back(world: World, two: str) -> None:
@@ -168,12 +168,12 @@ def test_a_pause_moves_every_open_promise_and_its_early_end_moves_them_back(worl
     clocks.resume(number=two, by=world.worker, now=later(days=5))
     assert due()[BED] == on(45)
     assert last_day(Matter.objects.get().due_at) == on(45)
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_another_units_promise_is_not_moved(world: World, two: str) -> None:
     duty = "7b0e51f6-37a5-4d3c-8e0d-2f5a4c8b7a10"
-    publish(ResolutionInForce("R", duty, two, str(world.water.uuid), "接水管", on(70), world.clerk.ref, NOON))
+    publish_event(ResolutionInForce("R", duty, two, str(world.water.uuid), "接水管", on(70), world.clerk.ref, NOON))
     with pytest.raises(Refusal, match="自来水营业所承诺的"):
         answering.propose_date(number=two, due=on(80), text="忙", by=world.unit, now=NOON, commitment=UUID(duty))
     answering.propose_date(number=two, due=on(80), text="缺管子", by=world.water_unit, now=NOON)
@@ -183,7 +183,7 @@ def test_another_units_promise_is_not_moved(world: World, two: str) -> None:
 
 def test_a_unit_is_late_by_what_it_promised_itself(world: World, two: str) -> None:
     duty = "7b0e51f6-37a5-4d3c-8e0d-2f5a4c8b7a10"
-    publish(ResolutionInForce("R", duty, two, str(world.water.uuid), "接水管", on(50), world.clerk.ref, NOON))
+    publish_event(ResolutionInForce("R", duty, two, str(world.water.uuid), "接水管", on(50), world.clerk.ref, NOON))
     now = later(days=3)
     holder, other = (world.property.pk,), (world.water.pk,)
     assert [count_matters(units, now=now)["late"] for units in (holder, other)] == [1, 0]
@@ -259,12 +259,12 @@ def test_a_promise_of_an_earlier_version_is_late_from_its_own_day(
     assert not is_late(number, later(days=1))
     assert clocks.tell_late(now=later(days=4)) == 1
     assert last_day(Matter.objects.get().due_at) == on(1)
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_entries_of_earlier_versions_mean_what_they_meant() -> None:
-    def line(verb: str, **fact: object) -> Line:
-        return Line(verb, "login:x", "", NOON, fact)
+    def line(verb: str, **fact: object) -> EntryData:
+        return EntryData(verb, "login:x", "", NOON, fact)
 
     opened = line(
         "opened", title="灯", holder="u", level=0, due=NOON.isoformat(), clock_start=NOON.isoformat(), voices=["V"],
@@ -293,7 +293,7 @@ def test_one_step_after_another_does_not_put_the_result_off_for_ever(world: Worl
     promise(world, number, FENCE, 59, later(days=55))
     promise(world, number, BED, 110, later(days=58))
     assert Commitment.objects.values_list("due_on", "wanted_on").get(what=BED) == (on(60), on(110))
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_the_same_in_other_punctuation_is_a_later_day(world: World, number: str) -> None:

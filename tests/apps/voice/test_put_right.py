@@ -42,7 +42,7 @@ def test_card_slip_and_messages_follow_and_the_register_has_both_references(worl
     (number,) = matter_of(world, [Speaker(person=wang)], done=False)
     assert Notification.objects.filter(number=number, person=wang, done_at=None).exists()
     voice = put(world, number, other, hours=3)
-    assert [gate.may(by_card(one), "own", voice) for one in (wang, other)] == [False, True]
+    assert [gate.has_permission(by_card(one), "own", voice) for one in (wang, other)] == [False, True]
     assert voice.slip_mac
     assert not Notification.objects.filter(person=wang, done_at=None).exists()
     assert Notification.objects.filter(number=number, person=other, done_at=None).exists()

@@ -29,7 +29,7 @@ from mulin.core.meetings.models import Meeting
 from mulin.core.people.actions import merging, moving
 from mulin.core.people.models import Person
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Chain, Entry
 from mulin.core.refusals import Refusal
 from tests.apps.voice.days import Days
@@ -117,15 +117,17 @@ class Street:
         if what == 5:
             attributing.put_down_to(number=self.voice(), person=person, by=self.world.colleague, now=self.now)
         elif what == 0:
-            moving.move(person=person, to=self.dice.choice([self.world.door, self.world.gh]), by=worker, now=self.now)
+            moving.move_person(
+                person=person, to=self.dice.choice([self.world.door, self.world.gh]), by=worker, now=self.now
+            )
         elif what == 1:
-            moving.mark_left(person=person, by=worker, now=self.now)
+            moving.record_departure(person=person, by=worker, now=self.now)
         elif what == 2:
-            moving.stay(person=person, by=worker, now=self.now)
+            moving.undo_departure(person=person, by=worker, now=self.now)
         elif what == 3:
             merging.merge_people(keep=person, other=self.person(), by=worker, now=self.now)
-        elif merge := merging.latest(person):
-            merging.take_apart(merge=merge, by=worker, now=self.now)
+        elif merge := merging.find_undoable_merge(person):
+            merging.unmerge_people(merge=merge, by=worker, now=self.now)
 
     def person(self) -> Person:
         return self.dice.choice(list(Person.objects.order_by("pk")))
@@ -174,14 +176,14 @@ class Street:
         answering.decline(number=self.number(), reason="不归", by=self.who(), now=self.now)
 
     def do_promise(self) -> None:
-        due = local_day(self.now) + timedelta(days=self.dice.choice([-1, 0, 1, 3, 8, 8, 40, 200]))
+        due = to_local_date(self.now) + timedelta(days=self.dice.choice([-1, 0, 1, 3, 8, 8, 40, 200]))
         what = self.dice.choice(["换灯", "补砖", "办"])  # the same words again: another day for the same promise
         answering.promise(number=self.number(), what=what, due=due, by=self.who(), now=self.now)
 
     def do_propose(self) -> None:
         promised = self.one(Matter.objects.filter(phase="promised"))
         number = promised.thread.number if promised else self.number()
-        due = local_day(promised.due_at if promised else self.now) + timedelta(days=self.dice.randrange(-1, 9))
+        due = to_local_date(promised.due_at if promised else self.now) + timedelta(days=self.dice.randrange(-1, 9))
         by = self.dice.choice([self.world.unit, self.who()])
         answering.propose_date(number=number, due=due, text="忙", by=by, now=self.now)
         with suppress(Refusal, Http404):
@@ -193,11 +195,11 @@ class Street:
         matters.agree_date(number=number, agreed=self.dice.random() < 0.5, by=self.who(), now=self.now)
 
     def do_plan(self) -> None:
-        due = local_day(self.now) + timedelta(days=30)
+        due = to_local_date(self.now) + timedelta(days=30)
         answering.plan(number=self.number(), text="下一步", due=due, by=self.who(), now=self.now)
 
     def do_pause(self) -> None:
-        until = local_day(self.now) + timedelta(days=self.dice.randrange(-2, 10))
+        until = to_local_date(self.now) + timedelta(days=self.dice.randrange(-2, 10))
         clocks.pause(number=self.number(), reason="season", until=until, text="", by=self.who(), now=self.now)
 
     def do_resume(self) -> None:
@@ -322,7 +324,7 @@ def live(seed: int, steps: int) -> tuple[Street, Days, People]:
         if index % (steps // 4) == 0:
             audit()
     audit()
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
     return street, days, people
 
 

@@ -18,7 +18,7 @@ from mulin.apps.voice.queries import rates
 from mulin.apps.voice.queries.rates import BY, PARTS, Narrow
 from mulin.apps.voice.rules.rates import Rate, Which, months
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.world import NOON, World, later, photo
 
 MARCH = Narrow((202603,))
@@ -79,7 +79,7 @@ class Street:
         return numbers[0], numbers
 
     def promised(self, number: str, now) -> None:
-        due = local_day(now) + timedelta(days=3)
+        due = to_local_date(now) + timedelta(days=3)
         holder = Matter.objects.get(thread__number=number).holder
         by = self.world.unit if holder == self.world.property else self.world.worker
         answering.promise(number=number, what="修", due=due, by=by, now=now)
@@ -130,7 +130,7 @@ def test_answered_at_the_last_second_is_in_time(street: Street) -> None:
 def test_a_pause_is_no_lateness(street: Street, world: World) -> None:
     number, _voices = street.opened()
     clocks.pause(
-        number=number, reason="party", until=local_day(later(days=12)), text="", by=world.worker, now=later(days=1)
+        number=number, reason="party", until=to_local_date(later(days=12)), text="", by=world.worker, now=later(days=1)
     )
     assert three(later(days=14))[0] == (0, 0, 0)
     street.promised(number, later(days=15))
@@ -160,7 +160,7 @@ def test_each_round_counts_and_broken_again_takes_solved_back(street: Street, wo
     judging.say_again(voice=first, text="又暗了", by=world.worker, now=later(days=10))
     assert three(later(days=10)) == [(2, 2, 0), (0, 2, 0), (1, 2, 0)]
     assert [row.result for row in Round.objects.order_by("number")] == ["not_solved", "again", ""]
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_an_explanation_that_is_taken_is_judged_and_not_solved(street: Street, world: World) -> None:
@@ -177,7 +177,7 @@ def test_what_was_merged_counts_once(street: Street, world: World) -> None:
     assert three(later(days=30))[0] == (0, 1, 1)
     joining.unmerge(number=other, by=world.worker, now=later(hours=2), reason="两件")
     assert three(later(days=30))[0] == (0, 2, 2)
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_every_figure_is_exactly_its_rows(street: Street, world: World) -> None:
@@ -207,7 +207,7 @@ def test_every_figure_is_exactly_its_rows(street: Street, world: World) -> None:
             for index in range(3):
                 assert sum(one[index].n for one in found) == whole[index].n
                 assert sum(one[index].good for one in found) == whole[index].good
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 @pytest.mark.django_db

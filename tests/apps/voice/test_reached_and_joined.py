@@ -13,9 +13,9 @@ from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.alike import alike
 from mulin.apps.voice.queries.open_texts import everything, keeper
 from mulin.core.gate import Viewer
-from mulin.core.notifications.models import Notification, Way
+from mulin.core.notifications.models import Channel, Notification
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.apps.voice.test_main_job import delivered, heard, opened
 from tests.browsers import signed_in
 from tests.world import NOON, World
@@ -24,7 +24,7 @@ pytestmark = pytest.mark.django_db
 
 
 def line(world: World, **more: str) -> dict[str, str]:
-    day = local_day(timezone.now()).isoformat()
+    day = to_local_date(timezone.now()).isoformat()
     given = {"community": world.gh.path, "heard_on": day, "channel": "phone", "key": uuid4().hex}
     return {**given, "door": "", "name": "", "words": "楼道灯不亮", "phone": "", **more}
 
@@ -40,7 +40,7 @@ def test_who_rings_up_leaves_her_number_and_is_rung_back(world: World) -> None:
     assert (new.speaker.phone, new.speaker_phone) == ("00000008888", "")  # it stands in her registration
     opened(world, nobody.thread.number)
     answering.accept(number=nobody.thread.number, by=world.unit, now=timezone.now())
-    assert {row.way for row in Notification.objects.filter(number=nobody.thread.number)} == {Way.CALL}
+    assert {row.way for row in Notification.objects.filter(number=nobody.thread.number)} == {Channel.CALL}
 
 
 def test_another_number_than_the_registered_one_is_rung_about_these_words(world: World) -> None:
@@ -69,7 +69,7 @@ def test_a_neighbour_joins_from_the_page_of_the_matter(world: World) -> None:
     assert f"归在 {number}" in said
     assert Matter.objects.get().voice_count == Voice.objects.filter(state="linked").count() == 2
     assert VoiceLink.objects.latest("pk").reason == joining.HERSELF
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_what_cannot_join_is_heard_all_the_same(world: World) -> None:
@@ -122,6 +122,6 @@ def test_a_flood_of_the_same_words_does_not_hide_the_matter(world: World) -> Non
     opened(world, number, title="三楼的楼道灯不亮")
     for _ in range(120):
         intake.record(by=Viewer(), now=NOON, words="楼道灯不亮", channel="web", place=world.gh, with_slip=False)
-    keeper.replace_snapshot(everything(local_day(NOON)))  # so many are read in the background otherwise
+    keeper.replace_snapshot(everything(to_local_date(NOON)))  # so many are read in the background otherwise
     found = alike("楼道灯不亮", viewer=Viewer(), path=world.gh.path, now=NOON, public=True)
     assert [one.number for one in found] == [number]

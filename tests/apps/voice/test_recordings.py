@@ -17,7 +17,7 @@ from mulin.apps.voice.queries import voices
 from mulin.apps.voice.queries.alike import alike
 from mulin.apps.voice.rules.attachment_roles import REPORT_RECORDING
 from mulin.core.access.models import Look
-from mulin.core.jobs.running import run_one
+from mulin.core.jobs.running import run_next_job
 from mulin.core.records import attachments, checks, sound
 from mulin.core.records.models import Attachment, Entry
 from mulin.core.refusals import Refusal
@@ -45,11 +45,11 @@ def list_sources(page: str) -> list[str]:
 
 
 def list_files() -> list[Path]:
-    return [path for path in attachments.folder().rglob("*.*") if path.suffix != ".jpg"]
+    return [path for path in attachments.get_media_folder().rglob("*.*") if path.suffix != ".jpg"]
 
 
 def run_jobs() -> None:
-    while job := run_one(timezone.now):
+    while job := run_next_job(timezone.now):
         assert job.state == "done", job.failure
 
 
@@ -72,7 +72,7 @@ def test_a_recording_alone_is_a_report_that_a_worker_hears(world: World) -> None
     assert (look.subject, look.field, look.purpose, look.viewer) == (voice.uuid, "words", "听录音", world.worker.ref)
     her.post(f"/slip/{number}/show/")
     assert not Voice.objects.get().words_public
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_the_page_may_use_the_microphone_and_play_what_it_recorded(world: World) -> None:
@@ -132,7 +132,7 @@ def test_no_unit_hears_what_she_said_added_or_judged(world: World) -> None:
     for other in (unit, Client(), signed_in("yx-worker", "worker", world.yx)):
         assert {other.get(url).status_code for url in (*urls, *as_photos)} == {404}
     assert [row.what for row in personal_data._lines(world.wang)].count("录音") == 3
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_broken_again_may_be_said_aloud(world: World) -> None:
@@ -148,22 +148,22 @@ def test_broken_again_may_be_said_aloud(world: World) -> None:
 def test_an_exchanged_recording_is_found(world: World) -> None:
     heard(world, recording=wav())
     list_files()[0].write_bytes(wav(2))
-    assert len(list(checks.findings())) == 1
-    Attachment.objects.update(sha256=sound.check(wav(2)).sha256)
-    assert len(list(checks.findings())) == 1
+    assert len(list(checks.run_integrity_checks())) == 1
+    Attachment.objects.update(sha256=sound.validate_recording(wav(2)).sha256)
+    assert len(list(checks.run_integrity_checks())) == 1
 
 
 def test_withdrawing_during_the_conversion_leaves_no_file(
     world: World, monkeypatch: pytest.MonkeyPatch, django_capture_on_commit_callbacks: Any
 ) -> None:
     slip = heard(world, recording=wav())
-    attachments.store(Attachment.objects.get().uuid, b"left by a killed job", ".aac.m4a")
+    attachments.write_attachment_file(Attachment.objects.get().uuid, b"left by a killed job", ".aac.m4a")
 
-    def withdraw_meanwhile(data: bytes) -> sound.Sound:
+    def withdraw_meanwhile(data: bytes) -> sound.ValidatedRecording:
         intake.withdraw(number=slip.voice.thread.number, by=holder_of(slip), now=later(hours=1), forget=True)
-        return sound.Sound(data, "audio/mp4")
+        return sound.ValidatedRecording(data, "audio/mp4")
 
-    monkeypatch.setattr(sound, "convert", withdraw_meanwhile)
+    monkeypatch.setattr(sound, "convert_to_aac", withdraw_meanwhile)
     with django_capture_on_commit_callbacks(execute=True):
         run_jobs()
     assert (list_files(), Attachment.objects.count()) == ([], 0)
@@ -179,11 +179,11 @@ def test_converted_backed_up_and_gone_after_erasure(world: World, tmp_path: Path
     row, (file,) = Attachment.objects.get(role=REPORT_RECORDING), list_files()
     assert (row.uuid, row.content_type, file.read_bytes()[4:8]) == (name, "audio/mp4", b"ftyp")
     assert row.sha256 in Entry.objects.get(verb="recording_converted").payload
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
     assert [Client().get(path).status_code for path in (f"/t/{number}/", "/register/")] == [200, 200]
     shelf = Shelf(tmp_path / "backups")
     assert len(list(making.make(shelf, Rule(), now=later(hours=2)).folder.rglob("*.m4a"))) == 1
     personal_data.release(Voice.objects.get(), by=world.worker, now=later(hours=3))
     assert list_files() == []
     assert list(making.make(shelf, Rule(), now=later(hours=4)).folder.rglob(f"{name.hex}*")) == []
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []

@@ -12,7 +12,7 @@ from django.http import Http404
 from mulin.apps.voice.actions import answering, intake, judging, matters
 from mulin.apps.voice.models import Matter
 from mulin.core.gate import Viewer
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from tests.world import NOON, World, photo
 
@@ -34,7 +34,7 @@ def test_only_who_may_act_gets_the_answer_to_a_replay(world: World) -> None:
     send_three_times(partial(matters.open_matter, ask=world.property, **text, **how), world.worker, "open")
 
     answering.accept(by=world.unit, **how)
-    due = local_day(NOON) + timedelta(days=2)
+    due = to_local_date(NOON) + timedelta(days=2)
     send_three_times(partial(answering.promise, what="换灯", due=due, **how), world.unit, "promise")
 
     done = {"text": "换了", "photos": [answering.Photo(photo())]}

@@ -20,16 +20,16 @@ from mulin.apps.voice.queries import categories as known
 from mulin.apps.voice.queries import routes
 from mulin.apps.voice.queries.timeline import story
 from mulin.apps.voice.rules.routing import choose
-from mulin.core.groups.queries import units_for
+from mulin.core.groups.queries import list_units_for_place
 from mulin.core.places.models import Place
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
 from tests.world import NOON, World, later
 
-TODAY = local_day(NOON)
+TODAY = to_local_date(NOON)
 
 
 @pytest.fixture(autouse=True)
@@ -68,7 +68,7 @@ def test_the_nearest_place_wins_and_there_the_category(found: list[Way], path: s
 
 def suggested(world: World, category: str, day: date = TODAY) -> routes.Suggestion:
     cache.clear()
-    units = units_for(world.door.path)
+    units = list_units_for_place(world.door.path)
     return routes.suggestions(world.door.path, known.names(), units=units, day=day)[category]
 
 
@@ -212,7 +212,7 @@ def test_who_received_it_first_stays_responsible_until_the_other_agrees(world: W
     assert (get(number).holder, get(number).phase, get(number).due_at) == (world.water, "accepted", end)
     with pytest.raises(Http404):
         answering.promise(number=number, what="修", due=TODAY, by=world.unit, now=later(hours=6))
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_a_promise_ends_a_handover_and_the_other_unit_sees_what_is_offered(world: World) -> None:
@@ -227,4 +227,4 @@ def test_a_promise_ends_a_handover_and_the_other_unit_sees_what_is_offered(world
     with pytest.raises(Refusal):
         answering.answer_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(hours=4))
     assert number not in client.get("/unit/").content.decode()
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())

@@ -19,7 +19,7 @@ from mulin.apps.voice.actions.answering import Photo
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Commitment, Evaluation, Matter, Sheet, Voice
 from mulin.core.records import checks, qr_reading
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
@@ -44,7 +44,7 @@ def delivered(world: World) -> str:
     number = slip.voice.thread.number
     facts = {"title": "楼道灯", "description": "三楼不亮", "category": "shared", "klass": "ordinary"}
     matters.open_matter(number=number, ask=world.property, by=world.worker, now=now, **facts)
-    answering.promise(number=number, what="换灯", due=local_day(now) + timedelta(days=2), by=world.unit, now=now)
+    answering.promise(number=number, what="换灯", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now)
     answering.deliver(
         number=number,
         commitment=Commitment.objects.get().uuid,
@@ -96,7 +96,7 @@ def test_each_sheet_has_its_own_code_and_is_typed_once(world: World) -> None:
 def test_a_photo_of_the_form_leads_to_it(world: World) -> None:
     (sheet,) = printed(world)
     link = f"https://street.example/p/{sheet.code}/"
-    assert qr_reading.codes(snapshot(link)) == [link]
+    assert qr_reading.read_qr_codes(snapshot(link)) == [link]
     client = signed_in("gh-worker", "worker", world.gh)
     for turned in (0, 7, 180):
         file = SimpleUploadedFile("x.jpg", snapshot(link, turned=turned))
@@ -176,7 +176,7 @@ def test_a_judgement_from_paper_says_so_and_reopens(world: World) -> None:
     assert Matter.objects.get().round == 2
     entry = Entry.objects.get(verb="judged")
     assert entry.on_behalf_of == str(world.wang.uuid)
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_at_the_counter_she_adds_confirms_and_takes_back(world: World) -> None:

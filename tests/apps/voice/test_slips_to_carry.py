@@ -10,7 +10,7 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions import intake, matters
 from mulin.apps.voice.models import Voice
-from mulin.core.places.actions import door
+from mulin.core.places.actions import get_or_create_door
 from tests.browsers import signed_in
 from tests.world import World, later
 
@@ -18,7 +18,7 @@ pytestmark = pytest.mark.django_db
 
 
 def said(world: World, at: str, words: str, name: str = "") -> str:
-    place = door(community=world.gh, text=at, by=world.worker, now=later()) if at else world.gh
+    place = get_or_create_door(community=world.gh, text=at, by=world.worker, now=later()) if at else world.gh
     speaker = intake.Speaker(name=name)
     made = intake.record(
         by=world.worker, now=later(), words=words, channel="paper", place=place, speaker=speaker, with_slip=False

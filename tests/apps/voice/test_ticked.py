@@ -68,7 +68,7 @@ def test_ticked_voices_become_one_matter_and_others_join_it(world: World, worker
     assert worker.post(f"{PILE}?do=join", {"n": rest, "number": second, "reason": "同一件"}).status_code == 422
     worker.post(f"{PILE}?do=join", {"n": rest, "number": first.lower(), "reason": "同一件"})
     assert Matter.objects.values_list("voice_count", "category", "phase").get() == (4, "safety", "asked")
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_matters_are_asked_for_answered_and_merged_all_or_none(world: World, worker: Client) -> None:
@@ -84,7 +84,7 @@ def test_matters_are_asked_for_answered_and_merged_all_or_none(world: World, wor
     assert Matter.objects.filter(thread__entries__verb="replied").count() == 3
     worker.post(f"{MATTERS}?do=join", {"n": numbers, "into": numbers[0], "reason": "一个楼道"})
     assert Matter.objects.exclude(phase="merged").get().voice_count == 3
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_lists_sort_and_give_only_the_ticked_rows(world: World, worker: Client) -> None:

@@ -74,7 +74,9 @@ def test_a_confidential_caller_is_named_only_to_whoever_rings_her(world: World, 
     office, now = signed_in("office-1", "office", world.street), timezone.now()
     number = type_ticket(worker, world, confidential=confidential, words="甄秀兰反映井盖响", where="北门第二个井盖")
     slips = []
-    monkeypatch.setattr(paper, "as_pdf", lambda _kind, pieces, **_more: slips.extend(pieces) or HttpResponse())
+    monkeypatch.setattr(
+        paper, "render_pdf_response", lambda _kind, pieces, **_more: slips.extend(pieces) or HttpResponse()
+    )
     worker.post("/desk/slips/", {"number": number, "as": "pdf"})
     matters.open_matter(number=number, ask=world.property, by=world.worker, now=now, **WORDING)
     intake.correct(number=number, words="就在我家窗下", for_unit=True, by=world.worker, now=now)

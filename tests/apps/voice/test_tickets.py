@@ -35,7 +35,7 @@ def march(day: int, hour: int = 0) -> datetime:
 @pytest.fixture
 def world(db: None) -> Iterator[World]:
     yield build()
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def record(world: World, ticket: str = "DH01", due: datetime | None = None, **more: object) -> str:
@@ -79,7 +79,7 @@ def read_rows(world: World, keys: list[str] | None = None, by: Viewer | None = N
 
 
 def list_tasks(viewer: Viewer, kind: str) -> list[date]:
-    return [task.due for task in owed.waiting(viewer, now=NOON, only=kind)]
+    return [task.due for task in owed.list_open_tasks(viewer, now=NOON, only=kind)]
 
 
 def test_the_earlier_deadline_rules_while_it_waits_and_once_it_is_a_matter(world: World) -> None:

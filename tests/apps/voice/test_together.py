@@ -17,7 +17,7 @@ from mulin.apps.voice.queries import voices
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core.gate import Viewer
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.apps.voice.test_main_job import clean, delivered, heard, holder_of, opened
@@ -228,7 +228,7 @@ def test_what_was_promised_before_the_merge_is_promised_again_after_it_is_undone
     for number in (a, b):
         opened(world, number)
     answering.accept(number=a, by=world.unit, now=later(hours=1))
-    day = local_day(later(days=3))
+    day = to_local_date(later(days=3))
     answering.promise(number=a, what="换灯", due=day, by=world.unit, now=later(hours=1))
     before = Matter.objects.get(thread__number=a)
     joining.merge(number=a, into=b, by=world.worker, now=later(hours=2), reason="同一盏")
@@ -285,7 +285,7 @@ def test_a_thousand_equal_voices_are_one_row_and_one_press_joins_them_all(world:
     elsewhere.voice.refresh_from_db()
     assert elsewhere.voice.state == "waiting", "the same words elsewhere are another thing"
     assert Voice.objects.get(thread__number=other).state == "waiting"
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_named_voices_are_opened_together(world: World) -> None:

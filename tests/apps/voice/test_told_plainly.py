@@ -9,7 +9,7 @@ import pytest
 from django.utils import timezone
 
 from mulin.apps.voice.actions import intake
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from tests.browsers import signed_in
 from tests.world import build
 
@@ -31,7 +31,7 @@ def test_boxes_have_names_and_the_first_step_has_the_day_it_was_heard() -> None:
     sent = {"title": "楼道灯坏了", "category": "shared", "klass": "ordinary", "ask": "routed"}
     matter = worker.post(f"/desk/voice/{number}/open/", sent, follow=True)
     assert matter.context["timeline"][-1].at == heard
-    assert worker.get(f"/t/{number}/large/").context["matter_page"].steps[0].note == short_day(
+    assert worker.get(f"/t/{number}/large/").context["matter_page"].steps[0].note == format_short_date(
         timezone.localdate(heard)
     )
     assert ">写在这里<" not in worker.get(f"/desk/matter/{number}/?do=reply").text

@@ -11,13 +11,13 @@ from django.utils import timezone
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.models import Voice
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
 from tests.world import World
 
 
 def line(**more: str) -> dict[str, str]:
-    told = {"community": "BG/GH/", "heard_on": local_day(timezone.now()).isoformat(), "channel": "paper"}
+    told = {"community": "BG/GH/", "heard_on": to_local_date(timezone.now()).isoformat(), "channel": "paper"}
     return {**told, "door": "3-201", "name": "王桂芳", "words": "楼道灯不凉", "phone": "", "key": "a", **more}
 
 
@@ -48,7 +48,7 @@ def test_what_was_typed_stands_there_again_and_the_right_one_takes_its_place(
     assert "楼道灯不亮" in listed
     assert "楼道灯不凉" not in listed
     assert new.thread.number in Client().get(f"/t/{number}/").content.decode()
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_once_somebody_has_seen_it_it_stands(world: World, wrong: tuple[Client, str, str]) -> None:

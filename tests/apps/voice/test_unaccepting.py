@@ -34,12 +34,12 @@ def news() -> str:
 def test_the_unit_is_asked_as_before(world: World, number: str, *, heard: bool) -> None:
     due = answering.accept(number=number, by=world.worker, now=later(minutes=1)).due_at
     if heard:
-        notifications.told(numbers=[number], reached=True, by=world.worker, now=later(minutes=2))
+        notifications.record_contact_attempt(numbers=[number], reached=True, by=world.worker, now=later(minutes=2))
     assert answering.take_back(number=number, by=world.colleague, now=later(minutes=10)) == heard
     assert Matter.objects.values_list("phase", "due_at").get() == ("asked", due)
     assert "归他们管" not in news()
     assert ("记错了" in news()) == heard
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_not_late_not_over_the_units_head_and_not_once_work_began(world: World, number: str) -> None:
@@ -60,4 +60,4 @@ def test_a_handover_returns_to_who_offered_it(world: World, number: str) -> None
     answering.take_back(number=number, by=world.water_unit, now=later(days=1))
     matter = Matter.objects.get()
     assert (matter.holder, matter.handover) == (world.property, str(world.water.uuid))
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())

@@ -60,7 +60,7 @@ def test_matters_of_an_earlier_version_leave_the_door(world: World) -> None:
     assert {*Round.objects.values_list("place_path", flat=True)} == {"BG/GH/3/"}
     elsewhere.refresh_from_db()
     assert elsewhere.place_path == world.door.path, "a voice is read by nobody but those who hear her"
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_thing_on_the_map_is_spoken_about_from_its_own_page(world: World) -> None:

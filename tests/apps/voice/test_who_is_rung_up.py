@@ -10,7 +10,7 @@ from mulin.apps.voice.actions import answering, joining
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
 from mulin.core.notifications.models import Notification
-from mulin.core.people.actions.moving import mark_left, stay
+from mulin.core.people.actions.moving import record_departure, undo_departure
 from tests.apps.care.town import by_card
 from tests.apps.reports.briefs import a_matter
 from tests.apps.voice.test_main_job import heard
@@ -29,13 +29,13 @@ def test_who_died_is_not_asked_for_her_judgement_until_it_is_taken_back(world: W
     answering.explain(number=number, text="等拆迁", ground="征收公告", by=world.unit, now=NOON)
     caller = signed_in("callback", "callback", world.street)
     assert "王桂芳" in names(caller)
-    mark_left(person=world.wang, by=world.worker, now=NOON)
+    record_departure(person=world.wang, by=world.worker, now=NOON)
     assert "王桂芳" not in names(caller)
     voice = Voice.objects.get(speaker=world.wang)
     page = caller.post(f"/desk/phone/{voice.thread.number}/", follow=True).content.decode()
     assert world.wang.phone not in page
     assert "不在这里住" in page
-    stay(person=world.wang, by=world.worker, now=NOON)
+    undo_departure(person=world.wang, by=world.worker, now=NOON)
     assert "王桂芳" in names(caller)
 
 
@@ -45,7 +45,7 @@ def test_nor_is_she_when_she_spoke_without_her_card(world: World) -> None:
     caller, worker = signed_in("callback", "callback", world.street), signed_in("gh-worker", "worker", world.gh)
     assert "王桂芳" in names(caller)
     assert "王桂芳" in worker.get("/desk/told/").text
-    mark_left(person=world.wang, by=world.worker, now=NOON)
+    record_departure(person=world.wang, by=world.worker, now=NOON)
     assert "王桂芳" not in names(caller) + worker.get("/desk/told/").text
     assert "不在这里住" in caller.post(f"/desk/phone/{number}/", follow=True).text
 

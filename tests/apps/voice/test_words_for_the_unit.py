@@ -16,7 +16,7 @@ from mulin.apps.voice.actions.whereabouts import Where
 from mulin.apps.voice.models import Commitment, Correction, Evaluation, Matter, Voice
 from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Entry
 from mulin.core.refusals import Refusal
 from tests.apps.voice.test_main_job import delivered, heard, holder_of, opened
@@ -72,7 +72,7 @@ def test_her_reason_is_the_first_thing_the_unit_reads_and_it_answers(world: Worl
     mine = her.get(f"/slip/{number}/").content.decode()
     assert mine.index("明天再来修另一半") < mine.index(REASON)
     assert {her.get(one).status_code for one in sources} == {200}
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_what_was_written_before_stays_private(world: World) -> None:
@@ -100,7 +100,7 @@ def test_a_speaker_takes_her_photos_and_words_along(world: World) -> None:
     intake.withdraw(number=number, by=holder_of(slip), now=later(hours=2), forget=True)
     assert not Attachment.objects.filter(role__in=RESIDENT_PHOTO_ROLES).exists()
     assert "三幢二楼" not in unit_page(world, number)
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_broken_again_is_read_by_the_unit_and_goes_with_her_words(world: World) -> None:
@@ -113,7 +113,7 @@ def test_broken_again_is_read_by_the_unit_and_goes_with_her_words(world: World) 
     assert unit_page(world, number).index(AGAIN) < unit_page(world, number).index("基本信息")
     intake.withdraw(number=number, by=holder_of(slip), now=later(days=4), forget=True)
     assert AGAIN not in unit_page(world, number)
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_fourth_photo_is_refused_and_nothing_is_recorded(world: World) -> None:
@@ -162,7 +162,7 @@ def test_another_community_takes_a_voice_over_with_its_number_and_clock(world: W
         by=world.stranger, now=later(hours=2),
     )  # fmt: skip
     assert Matter.objects.get().holder.name == "银杏里居委会"
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_worker_writes_down_where_it_is_for_whoever_goes_there(world: World) -> None:
@@ -214,7 +214,7 @@ def test_on_her_phone_she_says_where_with_photos(world: World) -> None:
 def test_a_judgement_is_for_one_matter_and_its_photos_too(world: World) -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
-    due = local_day(timezone.now()) + timedelta(days=2)
+    due = to_local_date(timezone.now()) + timedelta(days=2)
     answering.promise(number=number, what="换灯", due=due, by=world.unit, now=timezone.now())
     promise = Commitment.objects.get()
     answering.deliver(

@@ -11,13 +11,13 @@ from django.utils import timezone
 
 from mulin.core.access import actions
 from mulin.core.access.models import Login
-from mulin.core.access.viewers import viewer_of
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group
 from mulin.core.people import search
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 NOW = datetime(2026, 11, 24, 2, 0, tzinfo=UTC)  # ten in the morning in Shanghai
 LONG_AGO = date(2020, 1, 1)  # the pages ask the real clock
@@ -37,7 +37,7 @@ class Town:
 
     def viewer(self, login: Login) -> Viewer:
         """What the login may do today, also when midnight came between."""
-        return viewer_of(Login.objects.get(pk=login.pk), today=local_day(timezone.now()))
+        return build_login_viewer(Login.objects.get(pk=login.pk), today=to_local_date(timezone.now()))
 
     @property
     def by(self) -> Viewer:
@@ -57,7 +57,7 @@ def place(kind: str, code: str, name: str, parent: Place | None = None) -> Place
 
 def person(name: str, at: Place) -> Person:
     row = Person.objects.create(name=name, name_key=name, place=at, place_path=at.path, added_at=NOW)
-    search.name(row)
+    search.index_person(row)
     return row
 
 

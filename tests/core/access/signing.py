@@ -27,12 +27,12 @@ def sign_in(client: Client, login: Login, *, how: str = sessions.PASSWORD) -> Cl
     if login.kind == Login.Kind.STAFF and how == sessions.PASSWORD:
         factor = SecondFactor.objects.filter(user=login, confirmed=True).first()
         if factor is None:
-            phone = actions.begin_second_factor(login)
+            phone = actions.start_second_factor_setup(login)
             assert phone is not None
-            factor = actions.prove_second_factor(login, code=code(phone), now=timezone.now())
+            factor = actions.verify_second_factor_code(login, code=code(phone), now=timezone.now())
     request = HttpRequest()
     request.session, request.user = client.session, AnonymousUser()
-    sessions.sign_in(request, login, how=how, factor=factor)
+    sessions.start_session(request, login, how=how, factor=factor)
     request.session.save()
     client.cookies[sessions.settings.SESSION_COOKIE_NAME] = request.session.session_key
     return client

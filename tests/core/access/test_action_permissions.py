@@ -10,7 +10,7 @@ from mulin.core.access import actions
 from mulin.core.access.actions import grids, logins, looks, saved_views, sentences, slips, tasks, wrong_person
 from mulin.core.access.models import ApiKey, Login
 from mulin.core.gate import Viewer
-from mulin.core.people.actions import ask, give_consent
+from mulin.core.people.actions import create_data_request, record_consent
 from mulin.core.records import owed
 from tests.actions.lines import Open, Step
 from tests.actions.scene import Scene, who_may
@@ -18,12 +18,12 @@ from tests.actions.scene import Scene, who_may
 STEWARD = "access.manage"
 BOTH_PLACES = "access.manage and access.manage elsewhere"
 UNCHECKED = {
-    looks.record_looks: Open("it only writes down that the caller looked"),
-    wrong_person.note_moved: Step(wrong_person.move_consent),
-    saved_views.save_view: Open("it changes only the caller's own views"),
-    saved_views.delete_view: Open("it changes only the caller's own views"),
-    sentences.keep_sentence: Open("it changes only the caller's own login"),
-    sentences.drop_sentence: Open("it changes only the caller's own login"),
+    looks.write_access_log_rows: Open("it only writes down that the caller looked"),
+    wrong_person.record_person_correction: Step(wrong_person.move_consent),
+    saved_views.create_saved_view: Open("it changes only the caller's own views"),
+    saved_views.delete_saved_view: Open("it changes only the caller's own views"),
+    sentences.add_saved_phrase: Open("it changes only the caller's own login"),
+    sentences.delete_saved_phrase: Open("it changes only the caller's own login"),
 }
 
 
@@ -35,18 +35,18 @@ def open_login(s: Scene, username: str) -> Login:
     {
         actions.create_staff_login: STEWARD,
         actions.create_unit_login: STEWARD,
-        actions.give_first_password: STEWARD,
-        slips.give_first_passwords: STEWARD,
+        actions.issue_initial_password: STEWARD,
+        slips.issue_initial_passwords: STEWARD,
         actions.set_password: "owner",
-        actions.link_resident: STEWARD,
+        actions.link_login_to_resident: STEWARD,
         actions.reset_second_factor: STEWARD,
         actions.grant_role: STEWARD,
-        actions.end_role: STEWARD,
+        actions.revoke_role: STEWARD,
         actions.disable_login: STEWARD,
         actions.enable_login: STEWARD,
-        logins.opened_by_mistake: STEWARD,
-        actions.make_key: "access.manage at street",
-        actions.revoke_key: "access.manage at street",
+        logins.discard_unused_login: STEWARD,
+        actions.create_api_key: "access.manage at street",
+        actions.revoke_api_key: "access.manage at street",
     }
 )
 def test_logins_and_roles(s: Scene) -> None:
@@ -54,66 +54,75 @@ def test_logins_and_roles(s: Scene) -> None:
     login = do(actions.create_staff_login, username="xiaoli", display_name="小李", place=s.world.gh)
     owner = s.party("owner", Viewer(ref=f"login:{login.uuid}"))
     unit = do(actions.create_unit_login, username="wuye", display_name="物业", group=s.world.property)
-    do(actions.give_first_password, login)
-    do(slips.give_first_passwords, [unit])
+    do(actions.issue_initial_password, login)
+    do(slips.issue_initial_passwords, [unit])
     do(actions.set_password, login, password="桂花开了 long enough 9", by=owner)
-    do(actions.link_resident, login, person=s.world.li)
-    do(actions.link_resident, login, person=s.person("外村的人", s.world.yx), allowed=f"{BOTH_PLACES} but not owner")
+    do(actions.link_login_to_resident, login, person=s.world.li)
+    do(
+        actions.link_login_to_resident,
+        login,
+        person=s.person("外村的人", s.world.yx),
+        allowed=f"{BOTH_PLACES} but not owner",
+    )
     do(actions.reset_second_factor, login)
-    do(actions.end_role, do(actions.grant_role, login, role="worker", place=s.world.gh))
+    do(actions.revoke_role, do(actions.grant_role, login, role="worker", place=s.world.gh))
     do(actions.disable_login, login)
     do(actions.enable_login, login)
-    do(logins.opened_by_mistake, unit)
-    key = do(actions.make_key, street, name="热线", scope=ApiKey.Scope.values[0])
-    do(actions.revoke_key, key.row, street)
+    do(logins.discard_unused_login, unit)
+    key = do(actions.create_api_key, street, name="热线", scope=ApiKey.Scope.values[0])
+    do(actions.revoke_api_key, key.row, street)
 
     # Whoever takes over a login takes its roles, so the steward has to answer for every place they hold at.
     grant = actions.grant_role(login, role="worker", place=s.world.yx, **s.system)
-    do(actions.give_first_password, login, allowed=BOTH_PLACES)
-    do(actions.end_role, grant, allowed=BOTH_PLACES)
+    do(actions.issue_initial_password, login, allowed=BOTH_PLACES)
+    do(actions.revoke_role, grant, allowed=BOTH_PLACES)
 
 
 @who_may(
     {
-        actions.issue_card: "card.issue",
+        actions.issue_neighbour_card: "card.issue",
         actions.unlock_card: "card.issue",
         actions.revoke_card: "card.issue",
-        actions.make_unit_link: "card.issue",
-        actions.stand_in: "access.manage or absent worker",
-        actions.back_again: "access.manage or absent worker",
+        actions.create_unit_link: "card.issue",
+        actions.appoint_stand_in: "access.manage or absent worker",
+        actions.end_stand_in: "access.manage or absent worker",
         wrong_person.move_consent: "people.edit",
-        tasks.take_tasks: "people.edit",
+        tasks.claim_or_release_tasks: "people.edit",
     }
 )
 def test_cards_and_standing_in(s: Scene) -> None:
     do, wang = partial(s.do, by=s.worker), s.world.wang
     s.party("holder", wang)
     s.party("unit", s.world.unit)
-    card = do(actions.issue_card, wang).card
+    card = do(actions.issue_neighbour_card, wang).card
     do(actions.unlock_card, card)
     do(actions.revoke_card, card)
-    do(actions.make_unit_link, s.world.property)
-    consent = give_consent(person=wang, purpose="contact", wording="可以打电话", **s.system)
+    do(actions.create_unit_link, s.world.property)
+    consent = record_consent(person=wang, purpose="contact", wording="可以打电话", **s.system)
     moved = do(wrong_person.move_consent, consent=consent, person=s.world.li)
     both = {"allowed": "people.edit and people.edit elsewhere", "by": s.clerk}
     do(wrong_person.move_consent, consent=moved, person=s.person("外村的人", s.world.yx), **both)
 
-    ask(person=wang, kind="copy", proof="known", by=s.worker, now=s.now)
+    create_data_request(person=wang, kind="copy", proof="known", by=s.worker, now=s.now)
     s.wait(days=15)
-    task = next(task for task in owed.waiting(s.worker, now=s.now) if task.kind.whose == "anyone")
-    do(tasks.take_tasks, tokens=[f"{task.kind.name} {task.key}"], taking=True)
+    task = next(task for task in owed.list_open_tasks(s.worker, now=s.now) if task.kind.whose == "anyone")
+    do(tasks.claim_or_release_tasks, tokens=[f"{task.kind.name} {task.key}"], taking=True)
 
     absent, other = open_login(s, "absent"), open_login(s, "other")
     grant = actions.grant_role(absent, role="worker", place=s.world.gh, **s.system)
     herself = s.party("absent worker", Viewer(ref=f"login:{absent.uuid}"))
     s.party("stand-in", replace(s.worker, ref=f"login:{other.uuid}"))
     days = {"starts_on": s.today, "ends_on": s.today + timedelta(days=7)}
-    do(actions.back_again, grant=do(actions.stand_in, grant=grant, login=other, **days, by=herself), by=herself)
+    do(
+        actions.end_stand_in,
+        grant=do(actions.appoint_stand_in, grant=grant, login=other, **days, by=herself),
+        by=herself,
+    )
 
 
-@who_may({grids.add_grid: "places.edit", grids.edit_grid: "places.edit", grids.remove_grid: "places.edit"})
+@who_may({grids.create_grid: "places.edit", grids.update_grid: "places.edit", grids.delete_grid: "places.edit"})
 def test_grids(s: Scene) -> None:
     do = partial(s.do, by=s.secretary)
-    grid = do(grids.add_grid, community=s.world.gh, name="第1网格", places=[s.world.door])
-    do(grids.edit_grid, grid=grid, name="第一网格", places=[])
-    do(grids.remove_grid, grid=grid)
+    grid = do(grids.create_grid, community=s.world.gh, name="第1网格", places=[s.world.door])
+    do(grids.update_grid, grid=grid, name="第一网格", places=[])
+    do(grids.delete_grid, grid=grid)

@@ -20,12 +20,12 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def issued(town):
-    return actions.issue_card(town.wang, by=town.at_counter, now=timezone.now())
+    return actions.issue_neighbour_card(town.wang, by=town.at_counter, now=timezone.now())
 
 
 @pytest.fixture
 def made(town):
-    return actions.make_unit_link(town.unit, by=town.at_counter, now=timezone.now())
+    return actions.create_unit_link(town.unit, by=town.at_counter, now=timezone.now())
 
 
 def stored_sessions() -> str:
@@ -45,14 +45,17 @@ def test_the_qr_code_moves_into_the_session_and_the_pin_opens(client, issued):
     assert issued.token not in text
     assert "卡号" not in text.split("<form", 1)[1].split("</form>", 1)[0]
     assert issued.token not in stored_sessions()
-    assert tokens.mac("card", issued.token) in stored_sessions()
+    assert tokens.compute_mac("card", issued.token) in stored_sessions()
     assert client.post("/card/", {"pin": issued.pin, "next": "/in/looks/"}).url == "/in/looks/"
     assert client.get("/in/looks/").status_code == 200
     assert issued.pin not in stored_sessions()
 
 
 def test_the_number_may_be_typed(client, issued):
-    assert client.post("/card/", {"number": tokens.grouped(issued.card.number), "pin": issued.pin}).url == "/"
+    assert (
+        client.post("/card/", {"number": tokens.format_code_in_groups(issued.card.number), "pin": issued.pin}).url
+        == "/"
+    )
     assert client.get("/in/looks/").status_code == 200
 
 
@@ -99,7 +102,7 @@ def test_a_worker_who_comes_with_her_own_card_is_a_resident_here(client, town):
         username="wang", display_name="王", place=town.here, person=town.wang, by=town.by, now=timezone.now()
     )
     actions.grant_role(login, role="worker", place=town.here, by=town.by, now=timezone.now())
-    issued = actions.issue_card(town.wang, by=town.at_counter, now=timezone.now())
+    issued = actions.issue_neighbour_card(town.wang, by=town.at_counter, now=timezone.now())
     client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
     assert client.get("/in/looks/").status_code == 200
     assert client.get(f"/desk/cards/{town.wang.uuid}/").status_code == 404
@@ -147,7 +150,7 @@ def test_the_counter_issues_a_card_and_shows_its_secrets_once(client, town):
     assert "刚才已经办好了" in again.content.decode()
     assert Card.objects.count() == 1
     later = client.get(path).text + client.get(f"/desk/people/{town.wang.uuid}/").text
-    assert tokens.grouped(issued.card.number) in later
+    assert tokens.format_code_in_groups(issued.card.number) in later
     assert issued.token not in later
     assert page.context["pin"] not in later
 
@@ -203,7 +206,9 @@ def test_foreign_people_and_units_are_not_there(client, town, issued):
 def test_she_reads_who_looked(client, town, issued):
     now = timezone.now()
     for _ in range(25):
-        with actions.look(subjects=[town.wang.uuid], field="电话", purpose="上门前打电话", by=town.at_counter, now=now):
+        with actions.log_access(
+            subjects=[town.wang.uuid], field="电话", purpose="上门前打电话", by=town.at_counter, now=now
+        ):
             pass
     client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
     text = client.get("/in/looks/").content.decode()

@@ -18,24 +18,24 @@ def change_key(settings, *, naming_the_former: bool) -> None:
 @db
 @pytest.mark.parametrize("named", [True, False])
 def test_a_phone_that_was_set_up_under_the_former_key(town, now, settings, named):
-    phone = actions.begin_second_factor(town.worker)
+    phone = actions.start_second_factor_setup(town.worker)
     shown = code(phone)
     change_key(settings, naming_the_former=named)
     if named:
-        assert actions.prove_second_factor(town.worker, code=shown, now=now).confirmed
+        assert actions.verify_second_factor_code(town.worker, code=shown, now=now).confirmed
         with pytest.raises(refusals.WrongCode):
-            actions.prove_second_factor(town.worker, code=shown, now=now)
+            actions.verify_second_factor_code(town.worker, code=shown, now=now)
     else:
         with pytest.raises(refusals.WrongCode):
-            actions.prove_second_factor(town.worker, code=shown, now=now)
+            actions.verify_second_factor_code(town.worker, code=shown, now=now)
 
 
 @db
 def test_a_new_phone_is_set_up_under_the_present_key(town, now, settings):
     change_key(settings, naming_the_former=True)
-    phone = actions.begin_second_factor(town.worker)
+    phone = actions.start_second_factor_setup(town.worker)
     settings.SECRET_KEY_FALLBACKS = []
-    assert actions.prove_second_factor(town.worker, code=code(phone), now=now).confirmed
+    assert actions.verify_second_factor_code(town.worker, code=code(phone), now=now).confirmed
 
 
 @db

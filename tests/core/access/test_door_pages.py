@@ -123,7 +123,7 @@ def test_nobody_is_sent_elsewhere(client, worker, target):
 
 
 def test_a_first_password_must_be_changed_before_the_phone(client, town, now):
-    first = actions.give_first_password(town.worker, by=town.by, now=timezone.now())
+    first = actions.issue_initial_password(town.worker, by=town.by, now=timezone.now())
     assert knock(client, first).url == "/in/new-password/"
     assert client.get("/in/second/").status_code == 302
     assert client.post("/in/new-password/", {"password": first, "again": first}).status_code == 422
@@ -155,9 +155,9 @@ def test_without_the_second_factor_a_worker_has_no_powers(client, worker, settin
     request = HttpRequest()
     request.session = client.session
     request.user = worker
-    assert not sessions.has_powers(request, worker)
+    assert not sessions.is_privileged_session(request, worker)
     settings.MULIN_MODE = "demo"
-    assert sessions.has_powers(request, worker)
+    assert sessions.is_privileged_session(request, worker)
 
 
 def test_a_steward_with_her_phone_has_them(client, town):
@@ -218,7 +218,7 @@ def test_an_ended_role_has_no_effect_from_the_next_request_on(client, town, now)
     actions.grant_role(town.worker, role="steward", place=town.here, by=town.by, now=timezone.now())
     sign_in(client, town.worker)
     assert client.get("/desk/logins/").status_code == 200
-    actions.end_role(town.worker.role_grants.get(role="steward"), by=town.by, now=now)
+    actions.revoke_role(town.worker.role_grants.get(role="steward"), by=town.by, now=now)
     assert client.get("/desk/logins/").status_code == 404
 
 
@@ -297,7 +297,7 @@ def test_limits_may_be_set(client, worker, clock, settings):
 
 def test_a_unit_signs_in_with_a_password_and_without_a_phone(client, town, now):
     login = actions.create_unit_login(username="wuye", display_name="陈", group=town.unit, by=town.by, now=now)
-    first = actions.give_first_password(login, by=town.by, now=timezone.now())
+    first = actions.issue_initial_password(login, by=town.by, now=timezone.now())
     client.post("/in/unit/", {"username": "wuye", "password": first})
     assert client.post("/in/new-password/", {"password": GOOD, "again": GOOD}).url == "/"
     assert inside(client)
@@ -307,9 +307,9 @@ def test_stepping_into_somebody_is_for_the_demo_only(client, worker, settings):
     request = HttpRequest()
     request.session = client.session
     with pytest.raises(Http404):
-        actions.step_into(request, worker)
+        actions.sign_in_as_demo_user(request, worker)
     settings.MULIN_MODE = "demo"
-    actions.step_into(request, worker)
+    actions.sign_in_as_demo_user(request, worker)
     assert request.session[sessions.HOW] == sessions.DEMO
 
 

@@ -6,7 +6,7 @@ import pytest
 from django.contrib.auth.password_validation import validate_password
 from django.core.exceptions import ValidationError
 
-from mulin.core.access.habits import PHRASES, is_habit
+from mulin.core.access.habits import PHRASES, is_predictable_password
 
 
 @pytest.mark.parametrize(
@@ -20,7 +20,7 @@ from mulin.core.access.habits import PHRASES, is_habit
     ],
 )  # fmt: skip
 def test_what_many_people_have_is_refused_in_chinese(password: str) -> None:
-    assert is_habit(password)
+    assert is_predictable_password(password)
     with pytest.raises(ValidationError, match=r"[一-龥]{4}"):
         validate_password(password)
 
@@ -28,7 +28,7 @@ def test_what_many_people_have_is_refused_in_chinese(password: str) -> None:
 @pytest.mark.parametrize("phrase", sorted(PHRASES))
 def test_every_phrase_with_digits_on_is_refused(phrase: str) -> None:
     for password in (f"{phrase}123456789", f"88{phrase}!!", phrase.upper()):
-        assert is_habit(password)
+        assert is_predictable_password(password)
 
 
 @pytest.mark.parametrize(
@@ -39,5 +39,5 @@ def test_every_phrase_with_digits_on_is_refused(phrase: str) -> None:
     ],
 )  # fmt: skip
 def test_ones_own_sentence_is_welcome(password: str) -> None:
-    assert not is_habit(password)
+    assert not is_predictable_password(password)
     validate_password(password)

@@ -10,10 +10,10 @@ from django.http import Http404
 
 from mulin.core.access import actions, refusals
 from mulin.core.access.models import Login, RoleGrant
-from mulin.core.access.viewers import viewer_of
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry, Thread
 
 pytestmark = pytest.mark.django_db
@@ -84,13 +84,13 @@ def test_a_local_steward_has_no_hand_on_a_login_with_a_role_above_her(town, now)
     local = actions.create_staff_login(username="local", display_name="某", place=town.here, by=town.by, now=now)
     actions.grant_role(local, role="steward", place=town.here, by=town.by, now=now)
     actions.grant_role(town.worker, role="office", place=town.street, by=town.by, now=now)
-    for act in (actions.disable_login, actions.give_first_password, actions.reset_second_factor):
+    for act in (actions.disable_login, actions.issue_initial_password, actions.reset_second_factor):
         with pytest.raises(Http404):
             act(town.worker, by=town.viewer(local), now=now)
 
 
 def test_roles_hold_between_their_days_and_end_at_once(town, now):
-    today = local_day(now)
+    today = to_local_date(now)
     grant = actions.grant_role(
         town.worker,
         role="secretary",
@@ -105,13 +105,13 @@ def test_roles_hold_between_their_days_and_end_at_once(town, now):
         actions.grant_role(town.worker, role="secretary", place=town.here, by=town.by, now=now, key="g").pk == grant.pk
     )
     may = [
-        viewer_of(town.worker, today=today + timedelta(days=ahead)).can("meeting.call", town.here.path)
+        build_login_viewer(town.worker, today=today + timedelta(days=ahead)).can("meeting.call", town.here.path)
         for ahead in range(4)
     ]
     assert may == [False, True, True, False]
-    actions.end_role(grant, by=town.by, now=now)
-    actions.end_role(grant, by=town.by, now=now)
-    assert not viewer_of(town.worker, today=today + timedelta(days=1)).can("meeting.call", town.here.path)
+    actions.revoke_role(grant, by=town.by, now=now)
+    actions.revoke_role(grant, by=town.by, now=now)
+    assert not build_login_viewer(town.worker, today=today + timedelta(days=1)).can("meeting.call", town.here.path)
     assert said("role.ended") == [{"grant": str(grant.uuid)}]
 
 
@@ -119,7 +119,7 @@ def test_grants_that_make_no_sense_are_refused(town, now):
     unit = actions.create_unit_login(username="wuye", display_name="陈", group=town.unit, by=town.by, now=now)
     closed = actions.create_staff_login(username="old", display_name="旧", place=town.here, by=town.by, now=now)
     actions.disable_login(closed, by=town.by, now=now)
-    yesterday = local_day(now) - timedelta(days=1)
+    yesterday = to_local_date(now) - timedelta(days=1)
     for login, more in [
         (town.worker, {"role": "emperor"}),
         (unit, {"role": "worker"}),
@@ -134,12 +134,12 @@ def test_grants_that_make_no_sense_are_refused(town, now):
 def test_the_last_steward_stays(town, now):
     grant = town.steward.role_grants.get()
     with pytest.raises(refusals.LastSteward):
-        actions.end_role(grant, by=town.by, now=now)
+        actions.revoke_role(grant, by=town.by, now=now)
     with pytest.raises(refusals.LastSteward):
         actions.disable_login(town.steward, by=SYSTEM, now=now)
     by = town.by
     actions.grant_role(town.worker, role="steward", place=town.street, by=by, now=now)
-    actions.end_role(grant, by=by, now=now)
+    actions.revoke_role(grant, by=by, now=now)
     assert not town.by.can_somewhere("access.manage")
 
 
@@ -154,28 +154,28 @@ def test_disabling_is_undone_by_enabling(town, now):
 
 
 def test_the_register_has_one_thread_of_references_only(town, now):
-    actions.issue_card(town.wang, by=town.at_counter, now=now)
-    actions.make_unit_link(town.unit, by=town.at_counter, now=now)
+    actions.issue_neighbour_card(town.wang, by=town.at_counter, now=now)
+    actions.create_unit_link(town.unit, by=town.at_counter, now=now)
     assert Thread.objects.filter(kind="access").count() == 1
     payloads = "".join(Entry.objects.values_list("payload", flat=True))
     for name in ("王桂芳", "小李", "xiaoli", "安居物业", str(town.wang.uuid)):
         assert name not in payloads
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.mark.parametrize("change", ["sneaked", "widened", "revived", "removed"])
 def test_verify_finds_a_role_behind_the_registers_back(town, now, change):
     grant = town.worker.role_grants.get()
     if change == "sneaked":
-        RoleGrant.objects.create(login=town.worker, role="steward", place=town.street, starts_on=local_day(now))
+        RoleGrant.objects.create(login=town.worker, role="steward", place=town.street, starts_on=to_local_date(now))
     elif change == "widened":
         RoleGrant.objects.filter(pk=grant.pk).update(place=town.street)
     elif change == "revived":
-        actions.end_role(grant, by=town.by, now=now)
+        actions.revoke_role(grant, by=town.by, now=now)
         RoleGrant.objects.filter(pk=grant.pk).update(ended_at=None)
     else:
         grant.delete()
-    assert len(list(checks.findings())) == 1
+    assert len(list(checks.run_integrity_checks())) == 1
 
 
 def test_a_passer_by_manages_nothing(town, now):

@@ -19,7 +19,7 @@ OTHER = "472905"
 
 
 def issue(town, now, **more):
-    return actions.issue_card(town.wang, by=town.at_counter, now=now, **more)
+    return actions.issue_neighbour_card(town.wang, by=town.at_counter, now=now, **more)
 
 
 def wrong(issued) -> str:
@@ -29,11 +29,14 @@ def wrong(issued) -> str:
 @db
 def test_first_use_makes_the_login_and_the_next_finds_it(town, now):
     issued = issue(town, now)
-    card = queries.card_by_token(issued.token)
+    card = queries.find_card_by_token(issued.token)
     login = actions.sign_in_by_card(card, pin=f"{issued.pin[:3]} {issued.pin[3:]}", now=now)
     assert (login.kind, login.person, login.display_name) == ("resident", town.wang, "王桂芳")
     assert not login.has_usable_password()
-    assert actions.sign_in_by_card(queries.card_by_number(issued.card.number.lower()), pin=issued.pin, now=now) == login
+    assert (
+        actions.sign_in_by_card(queries.find_card_by_number(issued.card.number.lower()), pin=issued.pin, now=now)
+        == login
+    )
     assert Login.objects.filter(kind="resident").count() == 1
 
 
@@ -64,7 +67,7 @@ def test_a_new_secret_key_keeps_old_cards_while_the_former_is_named(town, now, s
     issued = issue(town, now)
     settings.SECRET_KEY_FALLBACKS = [settings.SECRET_KEY]
     settings.SECRET_KEY = "a new one" * 6
-    assert actions.sign_in_by_card(queries.card_by_token(issued.token), pin=issued.pin, now=now)
+    assert actions.sign_in_by_card(queries.find_card_by_token(issued.token), pin=issued.pin, now=now)
 
 
 @db
@@ -105,13 +108,13 @@ def test_a_revoked_card_an_unknown_one_and_a_replaced_one_open_nothing(town, now
     second = issue(town, now)
     assert Login.objects.get(pk=login.pk).epoch == login.epoch + 1
     with pytest.raises(refusals.WrongCard):
-        actions.sign_in_by_card(queries.card_by_token(first.token), pin=first.pin, now=now)
+        actions.sign_in_by_card(queries.find_card_by_token(first.token), pin=first.pin, now=now)
     actions.revoke_card(second.card, by=town.at_counter, now=now)
     actions.revoke_card(second.card, by=town.at_counter, now=now)
     assert Entry.objects.filter(verb="card.revoked").count() == 2
     with pytest.raises(refusals.WrongCard):
         actions.sign_in_by_card(second.card, pin=second.pin, now=now)
-    assert queries.card_by_token("x" * 22) is None
+    assert queries.find_card_by_token("x" * 22) is None
     with pytest.raises(refusals.WrongCard):
         actions.sign_in_by_card(None, pin=second.pin, now=now)
 
@@ -149,7 +152,7 @@ def test_the_same_form_twice_gives_one_card(town, now):
 @db
 def test_only_workers_of_her_place_issue_cards(town, now):
     with pytest.raises(Http404):
-        actions.issue_card(town.wang, by=town.by, now=now)
+        actions.issue_neighbour_card(town.wang, by=town.by, now=now)
 
 
 @pytest.mark.django_db(transaction=True)
@@ -183,8 +186,8 @@ def test_the_counter_finds_somebody_by_the_whole_number_of_her_card_alone(town, 
     issued = issue(town, now)
     number = issued.card.number
     typed = f"{number[:4]}-{number[4:]}".lower()
-    assert list(people.search(typed, viewer=town.at_counter)) == [town.wang]
-    assert not people.search(number[:7], viewer=town.at_counter)
-    assert not people.search(typed, viewer=gate.PASSER_BY)
+    assert list(people.search_people(typed, viewer=town.at_counter)) == [town.wang]
+    assert not people.search_people(number[:7], viewer=town.at_counter)
+    assert not people.search_people(typed, viewer=gate.ANONYMOUS)
     actions.revoke_card(issued.card, by=town.at_counter, now=now)
-    assert not people.search(typed, viewer=town.at_counter)
+    assert not people.search_people(typed, viewer=town.at_counter)

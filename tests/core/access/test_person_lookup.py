@@ -12,12 +12,16 @@ from django.utils import timezone
 
 from mulin.apps.timebank.models import Help
 from mulin.apps.voice.models import Voice
-from mulin.core.access.actions import issue_card, revoke_card
+from mulin.core.access.actions import issue_neighbour_card, revoke_card
 from mulin.core.access.models import Card
-from mulin.core.access.person_lookup import lookup, meant, shortly
+from mulin.core.access.person_lookup import (
+    find_people_by_card_or_initials,
+    find_people_by_typed_text,
+    get_person_by_typed_text,
+)
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
 from tests.world import NOON, World, build
@@ -40,42 +44,45 @@ def namesake(world: World) -> Person:
 
 def scanned(person: Person) -> str:
     """What a scanner types when it reads the code of her card."""
-    token = issue_card(person, by=SYSTEM, now=NOON, pin="", key="s").token
+    token = issue_neighbour_card(person, by=SYSTEM, now=NOON, pin="", key="s").token
     return f"https://street.example/card/?t={token}"
 
 
 def card_of(person: Person) -> Card:
-    return issue_card(person, by=SYSTEM, now=NOON, pin="", key="k").card
+    return issue_neighbour_card(person, by=SYSTEM, now=NOON, pin="", key="k").card
 
 
 def test_every_way_of_naming_her_leads_to_her(world: World) -> None:
     Person.objects.filter(pk=world.wang.pk).update(phone="138 0000 1234")
     card = card_of(world.wang)
     for typed in ("王桂芳", "王桂芳 3-201", "3-201 王桂芳", card.number.lower(), "+86 138-0000-1234"):
-        assert lookup(typed, world.worker) == ([world.wang], True), typed
-        assert meant(typed, world.worker) == world.wang
+        assert find_people_by_typed_text(typed, world.worker) == ([world.wang], True), typed
+        assert get_person_by_typed_text(typed, world.worker) == world.wang
     for typed in ("wgf", "桂芳", "3-201"):
-        assert lookup(typed, world.worker) == ([world.wang], False), typed
-    assert lookup("王桂芳 9-909", world.worker) == ([world.wang], False)  # name and door do not match
+        assert find_people_by_typed_text(typed, world.worker) == ([world.wang], False), typed
+    assert find_people_by_typed_text("王桂芳 9-909", world.worker) == (
+        [world.wang],
+        False,
+    )  # name and door do not match
     revoke_card(card, by=SYSTEM, now=NOON)
     with pytest.raises(Refusal, match="停用"):
-        lookup(card.number, world.worker)
+        find_people_by_typed_text(card.number, world.worker)
 
 
 def test_nobody_is_found_whom_the_gate_hides(world: World) -> None:
     for typed in ("王桂芳", "wgf", "00000001001", card_of(world.wang).number):
-        assert lookup(typed, world.stranger) == ([], False), typed
+        assert find_people_by_typed_text(typed, world.stranger) == ([], False), typed
 
 
 def test_letters_and_a_door_that_fit_one_person_leave_no_doubt(world: World) -> None:
     other = namesake(world)
-    assert shortly("wgf", world.worker, home=world.door) == ([world.wang], True)
-    assert shortly("wgf", world.worker, home=world.gh) == ([world.wang, other], False)
-    assert shortly("王桂芳", world.worker, home=world.gh) == ([], False)
+    assert find_people_by_card_or_initials("wgf", world.worker, home=world.door) == ([world.wang], True)
+    assert find_people_by_card_or_initials("wgf", world.worker, home=world.gh) == ([world.wang, other], False)
+    assert find_people_by_card_or_initials("王桂芳", world.worker, home=world.gh) == ([], False)
 
 
 def plan(**more: str) -> dict[str, str]:
-    day = (local_day(timezone.now()) + timedelta(days=3)).isoformat()
+    day = (to_local_date(timezone.now()) + timedelta(days=3)).isoformat()
     return {
         "helper": "李志强",
         "served": "",
@@ -108,7 +115,7 @@ def test_a_form_asks_and_enter_alone_answers_nothing(world: World, worker: Clien
 
 
 def test_the_counter_takes_letters_and_cards(world: World, worker: Client) -> None:
-    line = {"community": world.gh.path, "heard_on": local_day(timezone.now()).isoformat(), "channel": "counter"}
+    line = {"community": world.gh.path, "heard_on": to_local_date(timezone.now()).isoformat(), "channel": "counter"}
     spoken = {**line, "door": "3-201", "name": "wgf", "words": "灯不亮", "key": "1"}
     assert worker.post("/desk/say/", spoken).status_code == 302
     by_card = {**line, "door": "", "name": card_of(world.wang).number, "words": "水压小", "key": "2"}

@@ -92,7 +92,7 @@ def test_card(town):
     may: change
         any                     NOBODY
     """,
-    looks_at=queries.looks_at,
+    looks_at=queries.list_own_access_log,
 )
 def test_look(town):
     return {

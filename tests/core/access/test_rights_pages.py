@@ -52,7 +52,7 @@ def secretary(town):
 
 @pytest.fixture
 def herself(wang):
-    issued = access.issue_card(wang, by=SYSTEM, now=timezone.now())
+    issued = access.issue_neighbour_card(wang, by=SYSTEM, now=timezone.now())
     browser = Client()
     browser.post("/card/", {"number": issued.card.number, "pin": issued.pin})
     return browser
@@ -95,7 +95,9 @@ def test_a_delegate_is_offered_only_in_her_days(town, wang, worker):
     where = f"/desk/people/{wang.uuid}/rights/?kind=copy"
     assert "王小明" not in text(worker.get(where))
     day = timezone.localdate()
-    people.delegate(principal=wang, delegate=son, purposes=["rights"], starts_on=day, by=SYSTEM, now=timezone.now())
+    people.create_delegation(
+        principal=wang, delegate=son, purposes=["rights"], starts_on=day, by=SYSTEM, now=timezone.now()
+    )
     assert "王小明" in text(worker.get(where))
     row = ask(worker, wang, proof="delegate", delegate=str(son.uuid))
     shown = text(worker.get(f"/desk/rights/{row.uuid}/"))
@@ -197,7 +199,9 @@ def test_a_part_shows_the_records_that_were_merged_into_hers(wang, herself):
 
 
 def test_she_sees_everything_with_her_card_and_that_is_no_look(wang, worker, herself):
-    with access.look(subjects=[wang.uuid], field="phone", purpose="GH-2026-000001-1", by=SYSTEM, now=timezone.now()):
+    with access.log_access(
+        subjects=[wang.uuid], field="phone", purpose="GH-2026-000001-1", by=SYSTEM, now=timezone.now()
+    ):
         pass
     page = text(herself.get("/me/"))
     for part in ("居民登记", "谁看过本人的资料", "说过的话和评议"):
@@ -232,7 +236,7 @@ def test_many_voices_ask_the_same_few_questions(town, wang, herself, worker):
     asked()  # fills the caches that all pages share
     few = None
     for number in range(20):
-        people.give_consent(person=wang, purpose="news", wording=f"第{number}次", by=SYSTEM, now=timezone.now())
+        people.record_consent(person=wang, purpose="news", wording=f"第{number}次", by=SYSTEM, now=timezone.now())
         intake.record(
             by=town.worker,
             now=timezone.now(),
@@ -246,11 +250,11 @@ def test_many_voices_ask_the_same_few_questions(town, wang, herself, worker):
 
 
 def test_one_press_takes_a_yes_back(wang, herself):
-    people.give_consent(person=wang, purpose="news", wording="报上可以写我", by=SYSTEM, now=timezone.now())
+    people.record_consent(person=wang, purpose="news", wording="报上可以写我", by=SYSTEM, now=timezone.now())
     assert "报上可以写我" in text(herself.get("/me/"))
-    assert queries.allows(wang, "news", now=timezone.now())
+    assert queries.has_consented(wang, "news", now=timezone.now())
     herself.post("/me/withdraw/", {"purpose": "news", "subject": ""})
-    assert not queries.allows(wang, "news", now=timezone.now())
+    assert not queries.has_consented(wang, "news", now=timezone.now())
     assert Consent.objects.get().withdrawn_at is not None
     assert "报上可以写我" not in text(herself.get("/me/"))
 
@@ -264,7 +268,7 @@ def test_she_asks_with_her_card_and_sees_the_answer(town, wang, worker, herself)
     assert (row.proof, row.channel, row.person) == ("card", "card", wang)
     assert Entry.objects.get(thread=row.thread).actor.startswith("login:")
     assert row.thread.number in text(herself.get("/me/"))
-    people.refuse(request=row, reason="要看身份证", by=town.worker, now=timezone.now())
+    people.refuse_data_request(request=row, reason="要看身份证", by=town.worker, now=timezone.now())
     assert "要看身份证" in text(herself.get("/me/"))
     page = text(herself.get("/me/ask/erasure/"))
     goes, stays = page.index("会删掉的"), page.index("会留下的")

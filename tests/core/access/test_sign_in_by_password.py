@@ -107,18 +107,18 @@ def test_nobody_sets_the_password_of_another(town, now):
 
 
 def test_residents_have_no_password(town, now):
-    issued = actions.issue_card(town.wang, by=town.at_counter, now=now)
+    issued = actions.issue_neighbour_card(town.wang, by=town.at_counter, now=now)
     login = actions.sign_in_by_card(issued.card, pin=issued.pin, now=now)
     with pytest.raises(refusals.BadLogin):
         actions.set_password(login, password=GOOD, by=town.viewer(login))
     with pytest.raises(refusals.BadLogin):
-        actions.give_first_password(login, by=town.by, now=now)
+        actions.issue_initial_password(login, by=town.by, now=now)
 
 
 def test_a_first_password_works_for_a_week_and_must_be_changed(town, now):
-    first = actions.give_first_password(town.worker, by=town.by, now=now, key="p")
+    first = actions.issue_initial_password(town.worker, by=town.by, now=now, key="p")
     with pytest.raises(refusals.ShownOnce):
-        actions.give_first_password(town.worker, by=town.by, now=now, key="p")
+        actions.issue_initial_password(town.worker, by=town.by, now=now, key="p")
     login = sign_in(first, now=now + timedelta(days=6))
     assert login.first_until is not None
     with pytest.raises(refusals.FirstPasswordExpired):
@@ -141,43 +141,43 @@ def wrong(phone: SecondFactor) -> str:
 
 
 def test_a_phone_is_set_up_and_its_codes_work_once(town, now):
-    phone = actions.begin_second_factor(town.worker)
+    phone = actions.start_second_factor_setup(town.worker)
     assert not SecondFactor.objects.get().confirmed
-    assert actions.begin_second_factor(town.worker).key != phone.key
+    assert actions.start_second_factor_setup(town.worker).key != phone.key
     phone = SecondFactor.objects.get()
     with pytest.raises(refusals.WrongCode):
-        actions.prove_second_factor(town.worker, code=wrong(phone), now=now)
+        actions.verify_second_factor_code(town.worker, code=wrong(phone), now=now)
     shown = code(phone)
-    assert actions.prove_second_factor(town.worker, code=f" {shown[:3]} {shown[3:]}", now=now).confirmed
-    assert actions.begin_second_factor(town.worker) is None
+    assert actions.verify_second_factor_code(town.worker, code=f" {shown[:3]} {shown[3:]}", now=now).confirmed
+    assert actions.start_second_factor_setup(town.worker) is None
     with pytest.raises(refusals.WrongCode):
-        actions.prove_second_factor(town.worker, code=shown, now=now)
+        actions.verify_second_factor_code(town.worker, code=shown, now=now)
 
 
 def test_codes_are_limited(town, now):
-    actions.begin_second_factor(town.worker)
+    actions.start_second_factor_setup(town.worker)
     for _ in range(10):
         with pytest.raises(refusals.WrongCode):
-            actions.prove_second_factor(town.worker, code="x", now=now)
+            actions.verify_second_factor_code(town.worker, code="x", now=now)
     with pytest.raises(refusals.TooManyTries):
-        actions.prove_second_factor(town.worker, code="x", now=now)
+        actions.verify_second_factor_code(town.worker, code="x", now=now)
 
 
 def test_without_a_phone_no_code_is_right(town, now):
     with pytest.raises(refusals.WrongCode):
-        actions.prove_second_factor(town.worker, code="123456", now=now)
+        actions.verify_second_factor_code(town.worker, code="123456", now=now)
 
 
 def test_the_stored_key_alone_makes_no_codes(town):
     """A stolen database has no second factors."""
-    phone = actions.begin_second_factor(town.worker)
+    phone = actions.start_second_factor_setup(town.worker)
     assert phone.bin_key != bytes.fromhex(phone.key)
     assert phone.bin_key.hex() not in phone.key
     assert len(phone.bin_key) == 20
 
 
 def test_a_lost_phone_is_forgotten(town, now):
-    actions.prove_second_factor(town.worker, code=code(actions.begin_second_factor(town.worker)), now=now)
+    actions.verify_second_factor_code(town.worker, code=code(actions.start_second_factor_setup(town.worker)), now=now)
     epoch = town.worker.epoch
     actions.reset_second_factor(town.worker, by=town.by, now=now)
     assert not SecondFactor.objects.exists()

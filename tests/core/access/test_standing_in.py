@@ -8,18 +8,18 @@ import pytest
 from django.http import Http404
 from django.urls import reverse
 
-from mulin.core.access.actions import back_again, end_role, grant_role, stand_in
+from mulin.core.access.actions import appoint_stand_in, end_stand_in, grant_role, revoke_role
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.refusals import BadGrant
-from mulin.core.access.viewers import viewer_of
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
 from tests.world import NOON, World, build
 
 pytestmark = pytest.mark.django_db
-TODAY = local_day(NOON)
+TODAY = to_local_date(NOON)
 TRUST = "care.trust"
 
 
@@ -31,11 +31,11 @@ def world() -> World:
 def secretary(world: World) -> tuple[RoleGrant, Viewer]:
     login = Login.objects.get(username="gh-colleague")
     grant = grant_role(login, role="secretary", place=world.gh, by=SYSTEM, now=NOON)
-    return grant, viewer_of(login, today=TODAY)
+    return grant, build_login_viewer(login, today=TODAY)
 
 
 def can(name: str, day: date) -> bool:
-    return viewer_of(Login.objects.get(username=name), today=day).can(TRUST, "BG/GH/")
+    return build_login_viewer(Login.objects.get(username=name), today=day).can(TRUST, "BG/GH/")
 
 
 def test_a_colleague_has_her_role_for_those_days_only(world: World) -> None:
@@ -43,38 +43,38 @@ def test_a_colleague_has_her_role_for_those_days_only(world: World) -> None:
     login = Login.objects.get(username="gh-worker")
     first, last = TODAY + timedelta(days=1), TODAY + timedelta(days=8)
     with pytest.raises(Http404):
-        stand_in(grant=grant, login=login, starts_on=first, ends_on=last, by=world.worker, now=NOON)
+        appoint_stand_in(grant=grant, login=login, starts_on=first, ends_on=last, by=world.worker, now=NOON)
     for wrong in ((last, first), (TODAY - timedelta(days=1), last), (first, first + timedelta(days=61))):
         with pytest.raises(BadGrant):
-            stand_in(grant=grant, login=login, starts_on=wrong[0], ends_on=wrong[1], by=by, now=NOON)
-    row = stand_in(grant=grant, login=login, starts_on=first, ends_on=last, by=by, now=NOON)
+            appoint_stand_in(grant=grant, login=login, starts_on=wrong[0], ends_on=wrong[1], by=by, now=NOON)
+    row = appoint_stand_in(grant=grant, login=login, starts_on=first, ends_on=last, by=by, now=NOON)
     days = (TODAY, first, last, last + timedelta(days=1))
     assert [can("gh-worker", day) for day in days] == [False, True, True, False]
     with pytest.raises(BadGrant, match="本来就有"):
-        stand_in(grant=grant, login=login, starts_on=last, ends_on=last, by=by, now=NOON)
+        appoint_stand_in(grant=grant, login=login, starts_on=last, ends_on=last, by=by, now=NOON)
     with pytest.raises(BadGrant, match="不能请"):  # what one was lent is not lent on
-        stand_in(
+        appoint_stand_in(
             grant=row,
             login=Login.objects.get(username="yx-worker"),
             starts_on=first,
             ends_on=last,
-            by=viewer_of(login, today=first),
+            by=build_login_viewer(login, today=first),
             now=NOON,
         )
-    assert not list(checks.findings())
-    back_again(grant=row, by=by, now=NOON)
+    assert not list(checks.run_integrity_checks())
+    end_stand_in(grant=row, by=by, now=NOON)
     assert not can("gh-worker", first)
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 @pytest.mark.parametrize("how", ["role", "login"])
 def test_it_ends_with_her_own(world: World, how: str) -> None:
     grant, by = secretary(world)
     login = Login.objects.get(username="gh-worker")
-    stand_in(grant=grant, login=login, starts_on=TODAY, ends_on=TODAY, by=by, now=NOON)
+    appoint_stand_in(grant=grant, login=login, starts_on=TODAY, ends_on=TODAY, by=by, now=NOON)
     assert can("gh-worker", TODAY)
     if how == "role":
-        end_role(grant, by=SYSTEM, now=NOON)
+        revoke_role(grant, by=SYSTEM, now=NOON)
     else:
         grant.login.is_active = False
         Login.objects.filter(pk=grant.login.pk).update(is_active=False)
@@ -84,9 +84,9 @@ def test_it_ends_with_her_own(world: World, how: str) -> None:
 def test_who_opens_logins_hands_that_to_nobody(world: World) -> None:
     login = Login.objects.get(username="office-1")
     grant = grant_role(login, role="steward", place=world.street, by=SYSTEM, now=NOON)
-    by, other = viewer_of(login, today=TODAY), Login.objects.get(username="gh-worker")
+    by, other = build_login_viewer(login, today=TODAY), Login.objects.get(username="gh-worker")
     with pytest.raises(BadGrant, match="不能请"):
-        stand_in(grant=grant, login=other, starts_on=TODAY, ends_on=TODAY, by=by, now=NOON)
+        appoint_stand_in(grant=grant, login=other, starts_on=TODAY, ends_on=TODAY, by=by, now=NOON)
 
 
 def test_on_the_page(world: World) -> None:

@@ -11,8 +11,8 @@ from django.utils import timezone
 
 from mulin.core.access import actions, urls
 from mulin.core.access.models import Login
-from mulin.core.access.naming import names
-from mulin.core.access.queries import logins_of
+from mulin.core.access.naming import get_public_actor_names
+from mulin.core.access.queries import list_login_refs
 from mulin.core.gate import SYSTEM
 from tests import browsers
 from tests.core.access.signing import sign_in
@@ -45,7 +45,7 @@ def test_a_worker_is_opened_with_role_and_first_password_at_once(steward, town):
 
 
 def test_a_worker_who_lives_here_is_one_person_and_her_card_has_no_roles(steward, town):
-    issued = actions.issue_card(town.wang, by=SYSTEM, now=timezone.now())
+    issued = actions.issue_neighbour_card(town.wang, by=SYSTEM, now=timezone.now())
     phone, card = Client(), {"number": issued.card.number, "pin": issued.pin}
     phone.post("/card/", card)
     hers, his = (f"/desk/logins/{one.uuid}/" for one in (town.worker, town.steward))
@@ -63,18 +63,18 @@ def test_a_worker_who_lives_here_is_one_person_and_her_card_has_no_roles(steward
 
 def test_her_card_is_not_named_in_the_register_and_outlasts_her_job(town):
     now = timezone.now()
-    issued = actions.issue_card(town.wang, by=SYSTEM, now=now)
+    issued = actions.issue_neighbour_card(town.wang, by=SYSTEM, now=now)
     own = actions.sign_in_by_card(issued.card, pin=issued.pin, now=now)
-    actions.link_resident(town.worker, person=town.wang, by=SYSTEM, now=now)
+    actions.link_login_to_resident(town.worker, person=town.wang, by=SYSTEM, now=now)
     actions.disable_login(town.worker, by=SYSTEM, now=now)
     assert actions.sign_in_by_card(issued.card, pin=issued.pin, now=now) == own
-    hers = logins_of([town.wang])
+    hers = list_login_refs([town.wang])
     assert hers == {f"login:{own.uuid}", f"login:{town.worker.uuid}"}
-    assert f"login:{own.uuid}" not in names(hers)
+    assert f"login:{own.uuid}" not in get_public_actor_names(hers)
 
 
 def test_a_worker_who_lives_here_can_hand_over_her_roles(town):
-    actions.link_resident(town.worker, person=town.wang, by=SYSTEM, now=timezone.now())
+    actions.link_login_to_resident(town.worker, person=town.wang, by=SYSTEM, now=timezone.now())
     desk = browsers.signed_in(town.worker.username, None, town.wang.place)
     assert desk.get(reverse("access:away")).status_code == 200
 
@@ -231,10 +231,10 @@ POSTED = {  # what an empty POST answers, where it could do harm
 def visitors(town):
     now = timezone.now()
     actions.set_password(town.worker, password=GOOD, by=town.at_counter)
-    issued = actions.issue_card(town.wang, by=town.at_counter, now=now)
+    issued = actions.issue_neighbour_card(town.wang, by=town.at_counter, now=now)
     resident, unit = Client(), Client()
     resident.post("/card/", {"number": issued.card.number, "pin": issued.pin})
-    unit.get("/in/link/", {"t": actions.make_unit_link(town.unit, by=town.at_counter, now=now).token})
+    unit.get("/in/link/", {"t": actions.create_unit_link(town.unit, by=town.at_counter, now=now).token})
     unit.post("/in/link/")
     ids = {
         "person": town.wang.uuid,
@@ -242,7 +242,7 @@ def visitors(town):
         "group": town.unit.uuid,
         "card": issued.card.uuid,
         "login": town.worker.uuid,
-        "key": actions.make_key(town.street, name="小程序", scope="open311.post", by=SYSTEM, now=now).row.uuid,
+        "key": actions.create_api_key(town.street, name="小程序", scope="open311.post", by=SYSTEM, now=now).row.uuid,
         "grant": town.worker.role_grants.get().uuid,
     }
     return [Client(), resident, unit, sign_in(Client(), town.worker), sign_in(Client(), town.steward)], ids

@@ -10,10 +10,10 @@ from django.http import Http404, HttpResponse
 from django.test import RequestFactory
 
 from mulin.core.access import sessions
-from mulin.core.access.capabilities import ROLES, VERBS
+from mulin.core.access.capabilities import PERMISSIONS, ROLES
 from mulin.core.access.models import Login, RoleGrant, SecondFactor
-from mulin.core.access.viewers import SLIPS, ViewerMiddleware, viewer_by_ref, viewer_of
-from mulin.core.gate import PASSER_BY, Grant, Viewer
+from mulin.core.access.viewers import SLIPS, ViewerMiddleware, build_login_viewer, get_viewer_by_ref
+from mulin.core.gate import ANONYMOUS, Grant, Viewer
 from tests.access.town import HOUR, LONG_AGO, NOW, TODAY, Town
 
 VERBS_OF_ROLES = """
@@ -68,16 +68,16 @@ def grant(town: Town, role: str, **more: object) -> RoleGrant:
 
 def days_with_powers(login: Login) -> list[int]:
     """Of the first six days of March."""
-    return [day for day in range(1, 7) if viewer_of(login, today=date(2026, 3, day)).grants]
+    return [day for day in range(1, 7) if build_login_viewer(login, today=date(2026, 3, day)).grants]
 
 
 def test_each_role_gives_the_verbs_of_its_column_at_its_place(town):
     roles, *lines = (line.split() for line in VERBS_OF_ROLES.strip().splitlines())
     assert set(roles) == ROLES.keys()
-    assert {verb for verb, *_marks in lines} == VERBS.keys()
+    assert {verb for verb, *_marks in lines} == PERMISSIONS.keys()
     for column, role in enumerate(roles):
         expected = {Grant(verb, "BG/GH/") for verb, *marks in lines if marks[column] == "x"}
-        assert set(viewer_of(grant(town, role).login, today=TODAY).grants) == expected, role
+        assert set(build_login_viewer(grant(town, role).login, today=TODAY).grants) == expected, role
 
 
 def test_a_grant_holds_from_its_first_day_to_its_last_unless_it_is_taken_away(town):
@@ -109,16 +109,18 @@ def test_a_viewer_names_her_login_person_home_and_unit(town):
 
 def test_the_login_of_a_merged_record_is_the_person_who_was_kept(town):
     kept = town.add_person(at=town.there)
-    viewer = viewer_of(town.make(Login, kind="resident", person=town.add_person(merged_into=kept)), today=TODAY)
+    viewer = build_login_viewer(
+        town.make(Login, kind="resident", person=town.add_person(merged_into=kept)), today=TODAY
+    )
     assert (viewer.person, viewer.home) == (str(kept.uuid), "BG/GHX/")
 
 
 def test_a_job_runs_with_the_powers_that_its_asker_has_on_that_day(town):
-    assert viewer_by_ref(town.ref("secretary"), today=TODAY).can("meeting.call", "BG/GH/")
-    assert viewer_by_ref(town.ref("secretary"), today=TODAY + timedelta(days=1)).grants == ()
+    assert get_viewer_by_ref(town.ref("secretary"), today=TODAY).can("meeting.call", "BG/GH/")
+    assert get_viewer_by_ref(town.ref("secretary"), today=TODAY + timedelta(days=1)).grants == ()
     Login.objects.filter(username="secretary").update(is_active=False)
     with pytest.raises(Http404):
-        viewer_by_ref(town.ref("secretary"), today=TODAY)
+        get_viewer_by_ref(town.ref("secretary"), today=TODAY)
 
 
 def open_session(client, login: Login | None, how: str = sessions.PASSWORD, factor: SecondFactor | None = None):
@@ -126,7 +128,7 @@ def open_session(client, login: Login | None, how: str = sessions.PASSWORD, fact
     request = RequestFactory().get("/")
     request.session, request.user = client.session, AnonymousUser()
     if login:
-        sessions.sign_in(request, Login.objects.get(pk=login.pk), how=how, factor=factor)
+        sessions.start_session(request, Login.objects.get(pk=login.pk), how=how, factor=factor)
     request.session[SLIPS] = ["slip"]
     return request
 
@@ -161,5 +163,5 @@ def test_without_a_login_only_slips_count_and_an_expired_session_keeps_nothing(t
     assert find_viewer(open_session(client, None)) == Viewer(slips=frozenset({"slip"}))
     request = open_session(client, town.logins["unit"])
     time_machine.move_to(NOW + 12 * HOUR, tick=False)
-    assert find_viewer(request) == PASSER_BY
+    assert find_viewer(request) == ANONYMOUS
     assert not request.user.is_authenticated

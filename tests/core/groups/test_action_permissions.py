@@ -13,30 +13,30 @@ EDITOR = "places.edit"
 
 @who_may(
     {
-        actions.found_group: EDITOR,
-        actions.edit_group: EDITOR,
-        actions.join: EDITOR,
-        actions.leave: EDITOR,
-        actions.appoint: EDITOR,
+        actions.create_group: EDITOR,
+        actions.update_group: EDITOR,
+        actions.add_group_member: EDITOR,
+        actions.end_group_membership: EDITOR,
+        actions.appoint_to_office: EDITOR,
         actions.end_office: EDITOR,
-        actions.give_office: EDITOR,
-        actions.take_back_office: EDITOR,
-        actions.end_group: EDITOR,
+        actions.appoint_without_overlap: EDITOR,
+        actions.delete_mistaken_office: EDITOR,
+        actions.dissolve_group: EDITOR,
         mistaken.reopen_group: EDITOR,
-        mistaken.remove_groups: EDITOR,
+        mistaken.delete_unused_groups: EDITOR,
     }
 )
 def test_a_group(s: Scene) -> None:
     do, wang = partial(s.do, by=s.secretary), s.world.wang
     s.party("officer", wang)
-    group = do(actions.found_group, key="GH:team", kind="team", name="义工队", place=s.world.gh)
-    office = do(actions.appoint, group=group, title="队长", person=wang, starts_on=date(2024, 1, 1))
-    do(actions.edit_group, group=group, name="桂花义工队")
-    do(actions.join, group=group, person=wang)
-    do(actions.leave, group=group, person=wang)
-    given = do(actions.give_office, group=group, title="副队长", person=s.world.li, starts_on=s.today)
-    do(actions.take_back_office, office=given)
+    group = do(actions.create_group, key="GH:team", kind="team", name="义工队", place=s.world.gh)
+    office = do(actions.appoint_to_office, group=group, title="队长", person=wang, starts_on=date(2024, 1, 1))
+    do(actions.update_group, group=group, name="桂花义工队")
+    do(actions.add_group_member, group=group, person=wang)
+    do(actions.end_group_membership, group=group, person=wang)
+    given = do(actions.appoint_without_overlap, group=group, title="副队长", person=s.world.li, starts_on=s.today)
+    do(actions.delete_mistaken_office, office=given)
     do(actions.end_office, office=office)
-    do(actions.end_group, group=group)
+    do(actions.dissolve_group, group=group)
     do(mistaken.reopen_group, group=group)
-    do(mistaken.remove_groups, groups=[group])
+    do(mistaken.delete_unused_groups, groups=[group])

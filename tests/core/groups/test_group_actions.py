@@ -4,19 +4,19 @@ import pytest
 from django.db import IntegrityError, transaction
 from django.http import Http404
 
-from mulin.core.gate import PASSER_BY, SYSTEM
+from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.groups import queries
 from mulin.core.groups.actions import (
-    appoint,
-    edit_group,
-    end_group,
+    add_group_member,
+    appoint_to_office,
+    compute_group_version,
+    create_group,
+    dissolve_group,
+    end_group_membership,
     end_office,
-    found_group,
-    group_version,
-    join,
-    leave,
+    update_group,
 )  # fmt: skip
-from mulin.core.groups.models import Group, Kind, Level, Membership, Office
+from mulin.core.groups.models import EscalationLevel, Group, GroupKind, Membership, Office
 from mulin.core.people.actions import add_person
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.refusals import Changed, Refusal
@@ -36,35 +36,35 @@ def wang(town):
 
 
 def test_kinds_bring_their_level(town):
-    assert (town.committee.level, town.committee.answers) == (Level.COMMUNITY, True)
-    assert (town.office.level, town.property.level) == (Level.STREET, Level.UNIT)
-    team = group(town.gh, "GH:team", Kind.TEAM, "银发义工队")
-    assert (team.level, team.answers) == (Level.UNIT, False)
+    assert (town.committee.level, town.committee.answers) == (EscalationLevel.COMMUNITY, True)
+    assert (town.office.level, town.property.level) == (EscalationLevel.STREET, EscalationLevel.UNIT)
+    team = group(town.gh, "GH:team", GroupKind.TEAM, "银发义工队")
+    assert (team.level, team.answers) == (EscalationLevel.UNIT, False)
 
 
 def test_the_nearest_units_come_first(town):
-    group(town.gh, "GH:team", Kind.TEAM, "银发义工队")  # answers for nothing
-    group(town.yx, "YX:committee", Kind.COMMITTEE, "银杏村委会")
-    water = group(town.gh, "GH:water", Kind.UNIT, "水务所")
+    group(town.gh, "GH:team", GroupKind.TEAM, "银发义工队")  # answers for nothing
+    group(town.yx, "YX:committee", GroupKind.COMMITTEE, "银杏村委会")
+    water = group(town.gh, "GH:water", GroupKind.UNIT, "水务所")
     a = place(town.gh, PlaceKind.COMPOUND, "A", "甲小区")
     b = place(town.gh, PlaceKind.COMPOUND, "B", "乙小区")
     house = place(a, PlaceKind.BUILDING, "8", "8幢")
-    ours, theirs = group(a, "A:p", Kind.PROPERTY, "甲物业"), group(b, "B:p", Kind.PROPERTY, "乙物业")
+    ours, theirs = group(a, "A:p", GroupKind.PROPERTY, "甲物业"), group(b, "B:p", GroupKind.PROPERTY, "乙物业")
     expected = [town.committee, town.property, ours, water, town.bureau, town.office]
-    assert queries.units_for(house.path) == expected
-    assert theirs in queries.units_for(town.gh.path)
-    end_group(group=town.property, by=SYSTEM, now=NOW)
-    assert town.property not in queries.units_for(house.path)
+    assert queries.list_units_for_place(house.path) == expected
+    assert theirs in queries.list_units_for_place(town.gh.path)
+    dissolve_group(group=town.property, by=SYSTEM, now=NOW)
+    assert town.property not in queries.list_units_for_place(house.path)
 
 
 def test_committee_and_office(town):
-    assert queries.committee_of(town.door.path) == town.committee
-    assert queries.office_of_street() == town.office
+    assert queries.get_community_committee(town.door.path) == town.committee
+    assert queries.get_subdistrict_office() == town.office
     with pytest.raises(Refusal):
-        queries.committee_of(town.yx.path)
-    end_group(group=town.office, by=SYSTEM, now=NOW)
+        queries.get_community_committee(town.yx.path)
+    dissolve_group(group=town.office, by=SYSTEM, now=NOW)
     with pytest.raises(Refusal):
-        queries.office_of_street()
+        queries.get_subdistrict_office()
 
 
 @pytest.mark.parametrize(
@@ -72,42 +72,42 @@ def test_committee_and_office(town):
     [{"name": ""}, {"name": "长" * 500}, {"kind": "gang"}, {"key": ""}, {"key": "k" * 61}, {"key": "GH:property"}],
 )
 def test_what_is_no_group(town, wrong):
-    right = {"key": "x", "kind": Kind.TEAM, "name": "队", "place": town.gh}
+    right = {"key": "x", "kind": GroupKind.TEAM, "name": "队", "place": town.gh}
     with pytest.raises(Refusal):
-        found_group(**{**right, **wrong}, by=SYSTEM, now=NOW)
+        create_group(**{**right, **wrong}, by=SYSTEM, now=NOW)
     with pytest.raises(Http404):
-        found_group(**right, by=town.worker, now=NOW)
+        create_group(**right, by=town.worker, now=NOW)
 
 
 def test_editing_tells_when_somebody_was_faster(town):
-    before = group_version(town.property)
-    edit_group(group=town.property, name="新物业", phone="000-1", by=town.secretary, now=NOW, based_on=before)
+    before = compute_group_version(town.property)
+    update_group(group=town.property, name="新物业", phone="000-1", by=town.secretary, now=NOW, based_on=before)
     with pytest.raises(Changed):
-        edit_group(group=town.property, name="别的", by=town.secretary, now=NOW, based_on=before)
+        update_group(group=town.property, name="别的", by=town.secretary, now=NOW, based_on=before)
     assert Group.objects.get(key="GH:property").name == "新物业"
 
 
 def test_joining_and_leaving(town, wang):
-    first = join(group=town.committee, person=wang, on=date(2026, 1, 1), by=town.secretary, now=NOW)
-    assert join(group=town.committee, person=wang, by=town.secretary, now=NOW) == first
-    assert queries.members(town.committee, TODAY, viewer=town.worker).get() == first
-    assert not queries.members(town.committee, TODAY, viewer=PASSER_BY).exists()
+    first = add_group_member(group=town.committee, person=wang, on=date(2026, 1, 1), by=town.secretary, now=NOW)
+    assert add_group_member(group=town.committee, person=wang, by=town.secretary, now=NOW) == first
+    assert queries.list_group_memberships(town.committee, TODAY, viewer=town.worker).get() == first
+    assert not queries.list_group_memberships(town.committee, TODAY, viewer=ANONYMOUS).exists()
     with pytest.raises(Refusal):
-        leave(group=town.committee, person=wang, on=date(2025, 1, 1), by=town.secretary, now=NOW)
-    leave(group=town.committee, person=wang, by=town.secretary, now=NOW)
+        end_group_membership(group=town.committee, person=wang, on=date(2025, 1, 1), by=town.secretary, now=NOW)
+    end_group_membership(group=town.committee, person=wang, by=town.secretary, now=NOW)
     with pytest.raises(Refusal):
-        leave(group=town.committee, person=wang, by=town.secretary, now=NOW)
+        end_group_membership(group=town.committee, person=wang, by=town.secretary, now=NOW)
     with pytest.raises(Refusal):
-        join(group=town.committee, person=wang, on=date(2999, 1, 1), by=town.secretary, now=NOW)
+        add_group_member(group=town.committee, person=wang, on=date(2999, 1, 1), by=town.secretary, now=NOW)
     with pytest.raises(Http404):
-        join(group=town.committee, person=wang, by=town.worker, now=NOW)
+        add_group_member(group=town.committee, person=wang, by=town.worker, now=NOW)
 
 
 def test_two_offices_of_one_person(town, wang):
     for title in ("书记", "主任"):
-        appoint(group=town.committee, title=title, person=wang, starts_on=TODAY, by=town.secretary, now=NOW)
-    assert [office.title for office in queries.officers(town.committee, TODAY)] == ["主任", "书记", "主任"]
-    assert queries.offices_near(town.door.path, TODAY).count() == 3
+        appoint_to_office(group=town.committee, title=title, person=wang, starts_on=TODAY, by=town.secretary, now=NOW)
+    assert [office.title for office in queries.list_office_holders(town.committee, TODAY)] == ["主任", "书记", "主任"]
+    assert queries.list_local_offices(town.door.path, TODAY).count() == 3
 
 
 @pytest.mark.parametrize(
@@ -121,15 +121,15 @@ def test_two_offices_of_one_person(town, wang):
 def test_what_is_no_office(town, wrong):
     right = {"group": town.committee, "title": "主任", "holder_name": "某人", "starts_on": TODAY}
     with pytest.raises(Refusal):
-        appoint(**{**right, **wrong}, by=SYSTEM, now=NOW)
+        appoint_to_office(**{**right, **wrong}, by=SYSTEM, now=NOW)
 
 
 def test_an_office_ends_after_it_starts(town):
     with pytest.raises(Refusal):
         end_office(office=town.head, on=town.head.starts_on, by=town.secretary, now=NOW)
     end_office(office=town.head, by=town.secretary, now=NOW)
-    assert queries.officers(town.committee, TODAY).count() == 1
-    assert not queries.officers(town.committee, date(2026, 11, 25)).exists()
+    assert queries.list_office_holders(town.committee, TODAY).count() == 1
+    assert not queries.list_office_holders(town.committee, date(2026, 11, 25)).exists()
     with pytest.raises(Refusal):
         end_office(office=town.head, by=town.secretary, now=NOW)
     for model, wrong in ((Office, {"title": "x", "holder_name": "x"}), (Membership, {})):
@@ -144,13 +144,13 @@ def test_an_office_ends_after_it_starts(town):
 
 
 def test_the_end_of_a_group_ends_what_hangs_on_it(town, wang):
-    join(group=town.committee, person=wang, on=date(2026, 1, 1), by=SYSTEM, now=NOW)
-    end_group(group=town.committee, by=town.secretary, now=NOW)
+    add_group_member(group=town.committee, person=wang, on=date(2026, 1, 1), by=SYSTEM, now=NOW)
+    dissolve_group(group=town.committee, by=town.secretary, now=NOW)
     assert Membership.objects.get().ends_on == Office.objects.get().ends_on == TODAY
     for act in (
-        lambda: end_group(group=town.committee, by=SYSTEM, now=NOW),
-        lambda: join(group=town.committee, person=wang, by=SYSTEM, now=NOW),
-        lambda: appoint(
+        lambda: dissolve_group(group=town.committee, by=SYSTEM, now=NOW),
+        lambda: add_group_member(group=town.committee, person=wang, by=SYSTEM, now=NOW),
+        lambda: appoint_to_office(
             group=Group.objects.get(pk=town.committee.pk),
             title="x",
             holder_name="y",
@@ -164,4 +164,4 @@ def test_the_end_of_a_group_ends_what_hangs_on_it(town, wang):
 
 
 def test_searching(town):
-    assert queries.search("桂花 物业", viewer=PASSER_BY).get() == town.property
+    assert queries.search_groups("桂花 物业", viewer=ANONYMOUS).get() == town.property

@@ -4,9 +4,8 @@ import pytest
 from django.utils.translation import override
 
 from mulin.core.gate import SYSTEM
-from mulin.core.groups.actions import edit_group
-from mulin.core.groups.models import Group
-from mulin.core.groups.models import Kind as GroupKind
+from mulin.core.groups.actions import update_group
+from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import NAMES
 from mulin.core.places.models import Kind, Place
 from tests.core.nouns import NOW, build, group
@@ -37,12 +36,12 @@ def test_a_name_that_was_written_down_is_found_in_english():
     town = build()
     with override("en"):
         assert NAMES.translate_name("桂花物业") == "桂花物业"
-    edit_group(group=town.property, name="桂花物业", name_en="Guihua Property", by=SYSTEM, now=NOW)
+    update_group(group=town.property, name="桂花物业", name_en="Guihua Property", by=SYSTEM, now=NOW)
     with override("en"):
         assert NAMES.translate_name("桂花物业") == "Guihua Property"
         assert NAMES.translate_name("从前的名字") == "从前的名字"
     assert NAMES.translate_name("桂花物业") == "桂花物业"
     namesake = group(town.yx, "YX:property", GroupKind.PROPERTY, "桂花物业")
-    edit_group(group=namesake, name="桂花物业", name_en="Yinxing Property", by=SYSTEM, now=NOW)
+    update_group(group=namesake, name="桂花物业", name_en="Yinxing Property", by=SYSTEM, now=NOW)
     with override("en"):
         assert NAMES.translate_name("桂花物业") == "桂花物业"  # which of the two was meant is not known

@@ -27,8 +27,8 @@ from tests.access.town import LONG_AGO, TODAY, TOMORROW, YESTERDAY
         dissolved today     NOBODY
         dissolved tomorrow  neighbour
     """,
-    run_by=lambda viewer: queries.run_by(viewer, TODAY),
-    runs=lambda viewer, group: queries.runs(viewer, group, TODAY),
+    run_by=lambda viewer: queries.list_groups_managed_by(viewer, TODAY),
+    runs=lambda viewer, group: queries.may_manage_group(viewer, group, TODAY),
 )
 def test_group(town):
     def led_by_neighbour(starts_on, ended_on=None):
@@ -60,7 +60,7 @@ def test_group(town):
         for today           resident STAFF STEWARDS
         any other           NOBODY
     """,
-    members=lambda viewer, row: row in queries.members(row.group, TODAY, viewer=viewer),
+    members=lambda viewer, row: row in queries.list_group_memberships(row.group, TODAY, viewer=viewer),
 )
 def test_membership(town):
     def member(starts_on, ends_on, group=town.club):

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from datetime import date
 
-from mulin.core.gate import PASSER_BY, Viewer
+from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.models import Office
-from mulin.core.groups.queries import run_by, runs
+from mulin.core.groups.queries import list_groups_managed_by, may_manage_group
 from tests.world import build
 
 
@@ -16,10 +16,14 @@ def test_an_office_counts_between_its_days_and_only_for_its_group(db):
     Office.objects.create(group=world.property, title="会长", person=world.wang, holder_name="王桂芳", **term)
     wang, li = (Viewer(ref="login:card", person=str(one.uuid)) for one in (world.wang, world.li))
     days = (date(2026, 2, 28), date(2026, 3, 1), date(2026, 6, 30), date(2026, 7, 1))
-    assert [runs(wang, world.property, day) for day in days] == [False, True, True, False]
-    assert list(run_by(wang, days[1])) == list(run_by(world.unit, days[1])) == [world.property]
-    assert not run_by(li, days[1])
-    assert not run_by(PASSER_BY, days[1])
+    assert [may_manage_group(wang, world.property, day) for day in days] == [False, True, True, False]
+    assert (
+        list(list_groups_managed_by(wang, days[1]))
+        == list(list_groups_managed_by(world.unit, days[1]))
+        == [world.property]
+    )
+    assert not list_groups_managed_by(li, days[1])
+    assert not list_groups_managed_by(ANONYMOUS, days[1])
     world.property.ended_on = days[1]
     world.property.save()
-    assert not runs(wang, world.property, days[2])
+    assert not may_manage_group(wang, world.property, days[2])

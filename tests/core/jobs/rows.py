@@ -12,8 +12,8 @@ from django.utils import timezone
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.models import Job
-from mulin.core.jobs.running import run_one
-from mulin.core.jobs.work import Work
+from mulin.core.jobs.running import run_next_job
+from mulin.core.jobs.work import JobRun
 from mulin.core.records.models import Series
 
 KIND = "test.count"
@@ -35,7 +35,7 @@ def say(*words: object) -> None:
     sys.stdout.flush()
 
 
-def in_steps(work: Work) -> None:
+def in_steps(work: JobRun) -> None:
     rows = work.facts["rows"]
     for start in range(work.cursor.get("row", 0), rows, EACH):
         end = min(start + EACH, rows)
@@ -55,12 +55,12 @@ def know(run: object = in_steps, **more: object) -> None:
 
 
 def ask(rows: int = 9, **more: object) -> Job:
-    return jobs.ask(KIND, by=SYSTEM, now=timezone.now(), facts={"rows": rows, "aloud": True}, **more)
+    return jobs.enqueue_job(KIND, by=SYSTEM, now=timezone.now(), facts={"rows": rows, "aloud": True}, **more)
 
 
 def child(word: str) -> None:
     """In a process of its own: work with a clock that is ahead by so many hours, so that every lease has run out."""
     know()
     ahead = timedelta(hours=int(word))
-    while run_one(lambda: timezone.now() + ahead):
+    while run_next_job(lambda: timezone.now() + ahead):
         pass

@@ -9,11 +9,11 @@ from mulin.core.jobs.models import Job, State
 from tests.actions.lines import Step
 from tests.actions.scene import Scene, who_may
 
-UNCHECKED = {jobs.ask: Step(whole_street.ask), asking.ask: Step(whole_street.ask)}
+UNCHECKED = {jobs.enqueue_job: Step(whole_street.ask), asking.enqueue_job: Step(whole_street.ask)}
 
 
-@who_may({asking.again: "system.run anywhere"})
+@who_may({asking.retry_failed_job: "system.run anywhere"})
 def test_trying_a_job_again(s: Scene) -> None:
     job = whole_street.ask(path=s.world.gh.path, by=s.party("asker", s.worker), now=s.now)
     Job.objects.update(state=State.FAILED)
-    s.do(asking.again, job, by=s.steward)
+    s.do(asking.retry_failed_job, job, by=s.steward)

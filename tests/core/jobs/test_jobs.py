@@ -15,10 +15,10 @@ from django.utils.translation import gettext
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.jobs import asking, queries, work
-from mulin.core.jobs.kinds import figures_of
+from mulin.core.jobs.kinds import list_job_counters
 from mulin.core.jobs.models import Job, State
-from mulin.core.jobs.running import pause, run_one, take
-from mulin.core.jobs.work import LostLease, Work
+from mulin.core.jobs.running import claim_next_job, compute_retry_delay, run_next_job
+from mulin.core.jobs.work import JobRun, LostLease
 from mulin.core.refusals import Refusal
 from tests.core.jobs.rows import KIND, ask, count, counted, know
 
@@ -41,12 +41,12 @@ class Clock:
 @pytest.mark.django_db
 def test_a_job_is_done_in_steps_and_tells_its_figures() -> None:
     know()
-    job = run_one(Clock()) if ask(7) else None
+    job = run_next_job(Clock()) if ask(7) else None
     assert job is not None
     assert (job.state, job.done, job.size, job.taken) == (State.DONE, 7, 7, 1)
-    assert figures_of(job) == [("行", 7)]
+    assert list_job_counters(job) == [("行", 7)]
     assert counted() == [1] * 7
-    assert run_one(Clock()) is None
+    assert run_next_job(Clock()) is None
 
 
 @pytest.mark.django_db
@@ -56,7 +56,7 @@ def test_a_long_job_lets_others_write_between_its_steps(monkeypatch: pytest.Monk
     monkeypatch.setattr(work, "time", SimpleNamespace(monotonic=lambda: next(moments), sleep=rests.append))
     know()
     ask()
-    run_one(timezone.now)
+    run_next_job(timezone.now)
     assert len(rests) == (3 if connection.vendor == "sqlite" else 0)
     assert all(rest > 0.1 for rest in rests), "whoever waits looks every tenth of a second"
 
@@ -96,7 +96,7 @@ def test_workers_never_run_the_same_job() -> None:
     know()
     for _ in range(20):
         ask(4)
-    together(4, lambda: [None for _ in iter(lambda: run_one(timezone.now), None)])
+    together(4, lambda: [None for _ in iter(lambda: run_next_job(timezone.now), None)])
     assert set(Job.objects.values_list("state", "taken")) == {(State.DONE, 1)}
     assert counted() == [20] * 4
 
@@ -126,11 +126,11 @@ def test_a_worker_that_lost_its_lease_writes_nothing_more() -> None:
     clock = Clock()
     seen: list[str] = []
 
-    def slow(work: Work) -> None:
+    def slow(work: JobRun) -> None:
         with work.step(done=1, size=2, row=1):
             count(0)
         clock.forward(minutes=5)
-        other = take(clock())
+        other = claim_next_job(clock())
         assert other is not None
         assert other.pk == work.job.pk
         try:
@@ -143,7 +143,7 @@ def test_a_worker_that_lost_its_lease_writes_nothing_more() -> None:
 
     know(slow)
     ask()
-    job = run_one(clock)
+    job = run_next_job(clock)
     assert seen == ["lost"]
     assert counted() == [1]
     assert job is not None
@@ -155,17 +155,17 @@ def test_nobody_takes_a_job_in_the_middle_of_a_step() -> None:
     clock = Clock()
     taken: list[Job | None] = []
 
-    def slow(work: Work) -> None:
+    def slow(work: JobRun) -> None:
         with work.step(done=1, size=1):
             count(0)
             clock.forward(minutes=5)
-            thread = threading.Thread(target=lambda: (taken.append(take(clock())), connection.close()))
+            thread = threading.Thread(target=lambda: (taken.append(claim_next_job(clock())), connection.close()))
             thread.start()
         thread.join()
 
     know(slow)
     ask()
-    job = run_one(clock)
+    job = run_next_job(clock)
     assert taken == [None]
     assert job is not None
     assert (job.state, job.taken) == (State.DONE, 1)
@@ -175,7 +175,7 @@ def test_nobody_takes_a_job_in_the_middle_of_a_step() -> None:
 def test_what_is_raised_is_tried_again_later_and_its_text_is_kept_nowhere() -> None:
     clock = Clock()
 
-    def broken(work: Work) -> None:
+    def broken(work: JobRun) -> None:
         with work.step(done=1):
             count(0)
             raise ValueError("王桂芳的电话")
@@ -183,12 +183,12 @@ def test_what_is_raised_is_tried_again_later_and_its_text_is_kept_nowhere() -> N
     know(broken, attempts=3)
     ask()
     for failures in (1, 2):
-        job = run_one(clock)
+        job = run_next_job(clock)
         assert job is not None
         assert (job.state, job.failures, job.failure, job.refused) == (State.WAITING, failures, "ValueError", False)
-        assert run_one(clock) is None, "not before the pause is over"
-        clock.now += pause(failures)
-    job = run_one(clock)
+        assert run_next_job(clock) is None, "not before the pause is over"
+        clock.now += compute_retry_delay(failures)
+    job = run_next_job(clock)
     assert job is not None
     assert (job.state, job.failures, job.failure) == (State.FAILED, 3, "ValueError")
     assert counted() == []
@@ -197,26 +197,26 @@ def test_what_is_raised_is_tried_again_later_and_its_text_is_kept_nowhere() -> N
 
 @pytest.mark.django_db
 def test_a_refusal_ends_a_job_at_once_with_its_sentence() -> None:
-    def refuse(_work: Work) -> None:
+    def refuse(_work: JobRun) -> None:
         raise Refusal("名单已经不在了。")
 
     know(refuse)
     ask()
-    job = run_one(Clock())
+    job = run_next_job(Clock())
     assert job is not None
     assert (job.state, job.failure, job.refused) == (State.FAILED, "名单已经不在了。", True)
 
 
 @pytest.mark.django_db
 def test_a_refusal_speaks_the_language_of_the_asker() -> None:
-    def refuse(_work: Work) -> None:
+    def refuse(_work: JobRun) -> None:
         raise Refusal(gettext("上传的名单已经不在了，请再上传一次。"))
 
     know(refuse)
     with translation.override("en"):
         ask()
     with translation.override("zh-hans"):
-        job = run_one(Clock())
+        job = run_next_job(Clock())
     assert job is not None
     assert job.failure == "The uploaded list is no longer there. Upload it again."
 
@@ -226,10 +226,10 @@ def test_a_stopping_worker_hands_the_job_on_between_two_steps() -> None:
     know()
     ask(9)
     answers = iter([False, True])
-    job = run_one(Clock(), lambda: next(answers))
+    job = run_next_job(Clock(), lambda: next(answers))
     assert job is not None
     assert (job.state, job.done, job.holder) == (State.WAITING, 3, "")
-    again = run_one(Clock())
+    again = run_next_job(Clock())
     assert again is not None
     assert again.state == State.DONE
     assert counted() == [1] * 9
@@ -241,10 +241,10 @@ def test_a_job_that_kills_its_worker_every_time_is_given_up() -> None:
     ask()
     clock = Clock()
     for _ in range(3):
-        assert take(clock()) is not None
-        assert take(clock()) is None
+        assert claim_next_job(clock()) is not None
+        assert claim_next_job(clock()) is None
         clock.forward(minutes=3)
-    assert take(clock()) is None
+    assert claim_next_job(clock()) is None
     assert list(Job.objects.values_list("state", "failure", "taken")) == [(State.FAILED, "killed", 3)]
 
 
@@ -254,13 +254,13 @@ def test_killed_workers_are_forgiven_when_a_step_was_finished() -> None:
     job = ask(9)
     clock = Clock()
     for step in (3, 6):
-        mine = take(clock())
+        mine = claim_next_job(clock())
         assert mine is not None
-        work = Work(mine, clock=clock, lease=timedelta(minutes=2), stopping=lambda: False)
+        work = JobRun(mine, clock=clock, lease=timedelta(minutes=2), stopping=lambda: False)
         with work.step(done=step, size=9, row=step):
             pass
         clock.forward(minutes=3)
-    done = run_one(clock)
+    done = run_next_job(clock)
     assert done is not None
     assert (done.pk, done.state, counted()) == (job.pk, State.DONE, [1] * 3)
 
@@ -270,11 +270,11 @@ def test_a_job_nobody_knows_any_more_is_given_up() -> None:
     know()
     ask()
     Job.objects.update(kind="test.gone")
-    job = run_one(Clock())
+    job = run_next_job(Clock())
     assert job is not None
     assert (job.state, job.failure) == (State.FAILED, "unknown kind")
     with pytest.raises(LookupError):
-        jobs.ask("test.gone", by=SYSTEM, now=NOW)
+        jobs.enqueue_job("test.gone", by=SYSTEM, now=NOW)
 
 
 @pytest.mark.django_db
@@ -282,19 +282,19 @@ def test_the_operator_lets_a_job_that_was_given_up_go_on() -> None:
     know(attempts=1)
     job = ask(6)
     clock = Clock()
-    mine = take(clock())
+    mine = claim_next_job(clock())
     assert mine is not None
-    with Work(mine, clock=clock, lease=timedelta(minutes=2), stopping=lambda: False).step(done=3, size=6, row=3):
+    with JobRun(mine, clock=clock, lease=timedelta(minutes=2), stopping=lambda: False).step(done=3, size=6, row=3):
         pass
     clock.forward(minutes=3)
-    assert take(clock()) is None
+    assert claim_next_job(clock()) is None
     operator = Viewer(ref="login:1", grants=(Grant("system.run"),))
     with pytest.raises(Http404):
-        asking.again(job, by=Viewer(ref="login:2"), now=clock())
-    asking.again(job, by=operator, now=clock())
+        asking.retry_failed_job(job, by=Viewer(ref="login:2"), now=clock())
+    asking.retry_failed_job(job, by=operator, now=clock())
     with pytest.raises(Refusal):
-        asking.again(job, by=operator, now=clock())
-    done = run_one(clock)
+        asking.retry_failed_job(job, by=operator, now=clock())
+    done = run_next_job(clock)
     assert done is not None
     assert (done.state, counted()) == (State.DONE, [1] * 3)
 
@@ -303,12 +303,12 @@ def test_the_operator_lets_a_job_that_was_given_up_go_on() -> None:
 def test_a_later_moment_is_waited_for() -> None:
     know()
     clock = Clock()
-    jobs.ask(KIND, by=SYSTEM, now=clock(), facts={"rows": 1}, at=clock() + timedelta(hours=1))
-    assert run_one(clock) is None
-    assert not queries.overdue(clock()).exists()
+    jobs.enqueue_job(KIND, by=SYSTEM, now=clock(), facts={"rows": 1}, at=clock() + timedelta(hours=1))
+    assert run_next_job(clock) is None
+    assert not queries.list_overdue_jobs(clock()).exists()
     clock.forward(hours=2)
-    assert queries.overdue(clock()).count() == 1
-    assert run_one(clock) is not None
+    assert queries.list_overdue_jobs(clock()).count() == 1
+    assert run_next_job(clock) is not None
 
 
 @pytest.mark.django_db
@@ -316,7 +316,7 @@ def test_a_later_moment_is_waited_for() -> None:
 def test_no_names_and_no_words_in_a_job(facts: dict[str, object]) -> None:
     know()
     with pytest.raises(ValueError, match=r"no words|canonical form"):
-        jobs.ask(KIND, by=SYSTEM, now=NOW, facts=facts)
+        jobs.enqueue_job(KIND, by=SYSTEM, now=NOW, facts=facts)
 
 
 @pytest.mark.django_db
@@ -324,10 +324,10 @@ def test_jobs_that_ended_long_ago_are_forgotten() -> None:
     know()
     clock = Clock()
     ask(1)
-    run_one(clock)
+    run_next_job(clock)
     ask(1)
-    assert asking.sweep(now=clock() + timedelta(days=89)) == 0
-    assert asking.sweep(now=clock() + timedelta(days=91)) == 1
+    assert asking.delete_old_jobs(now=clock() + timedelta(days=89)) == 0
+    assert asking.delete_old_jobs(now=clock() + timedelta(days=91)) == 1
     assert [job.state for job in Job.objects.all()] == [State.WAITING]
 
 
@@ -336,15 +336,15 @@ def test_jobs_of_a_clock_that_ran_ahead_do_not_wait_for_the_day_it_showed() -> N
     know()
     clock = Clock()
     clock.forward(days=400)
-    taken = jobs.ask(KIND, by=SYSTEM, now=clock(), facts={"rows": 1})
-    assert take(clock()) is not None, "and its worker is killed"
-    jobs.ask(KIND, by=SYSTEM, now=clock(), facts={"rows": 1})
+    taken = jobs.enqueue_job(KIND, by=SYSTEM, now=clock(), facts={"rows": 1})
+    assert claim_next_job(clock()) is not None, "and its worker is killed"
+    jobs.enqueue_job(KIND, by=SYSTEM, now=clock(), facts={"rows": 1})
     clock.forward(days=-400)
-    assert run_one(clock) is None
-    assert asking.set_right(now=clock()) == 2
-    assert asking.set_right(now=clock()) == 0
-    assert run_one(clock) is not None
-    assert run_one(clock) is None, "a worker that lives has time to say so"
+    assert run_next_job(clock) is None
+    assert asking.reset_far_future_jobs(now=clock()) == 2
+    assert asking.reset_far_future_jobs(now=clock()) == 0
+    assert run_next_job(clock) is not None
+    assert run_next_job(clock) is None, "a worker that lives has time to say so"
     clock.forward(minutes=6)
-    assert run_one(clock) == taken
+    assert run_next_job(clock) == taken
     assert set(Job.objects.values_list("state", flat=True)) == {State.DONE}

@@ -12,7 +12,7 @@ from mulin.core.access.models import Login
 from mulin.core.gate import Viewer
 from mulin.core.jobs import queries
 from mulin.core.jobs.models import Job, State
-from mulin.core.jobs.running import run_one
+from mulin.core.jobs.running import run_next_job
 from tests.browsers import signed_in
 from tests.core.jobs.rows import KIND, know
 from tests.world import World, build
@@ -33,7 +33,7 @@ def job(worker: Client) -> Job:
     know()
     owner = Login.objects.get(username="gh-worker")
     by = Viewer(ref=f"login:{owner.uuid}")
-    return jobs.ask(KIND, by=by, now=timezone.now(), facts={"rows": 9})
+    return jobs.enqueue_job(KIND, by=by, now=timezone.now(), facts={"rows": 9})
 
 
 def address(job: Job) -> str:
@@ -60,13 +60,13 @@ def test_it_shows_how_far_it_is_without_and_with_a_script(worker: Client, job: J
     part = worker.get(address(job), headers={"HX-Request": "true"})
     assert part.content.decode().startswith("<p")
     assert "HX-Refresh" not in part
-    run_one(timezone.now)
+    run_next_job(timezone.now)
     Job.objects.update(state=State.DONE)
     assert worker.get(address(job), headers={"HX-Request": "true"})["HX-Refresh"] == "true"
 
 
 def test_it_shows_what_came_of_it(worker: Client, job: Job) -> None:
-    run_one(timezone.now)
+    run_next_job(timezone.now)
     page = worker.get(address(job)).content.decode()
     assert "做好了" in page
     assert "<b>9</b><span>行</span>" in page
@@ -92,9 +92,9 @@ def test_it_says_why_it_failed(worker: Client, job: Job, failure: str, refused: 
 
 def test_lists_and_counts_pass_the_gate(job: Job) -> None:
     mine = Viewer(ref=job.asked_by)
-    assert list(queries.listed(mine)) == [job]
-    assert list(queries.listed(mine, state=State.DONE)) == []
-    assert queries.counts(mine) == {"waiting": 1, "running": 0, "done": 0, "failed": 0}
+    assert list(queries.list_visible_jobs(mine)) == [job]
+    assert list(queries.list_visible_jobs(mine, state=State.DONE)) == []
+    assert queries.count_jobs_by_state(mine) == {"waiting": 1, "running": 0, "done": 0, "failed": 0}
     for other in (Viewer(ref="login:else"), Viewer()):
-        assert not queries.listed(other).exists()
-        assert queries.counts(other)["waiting"] == 0
+        assert not queries.list_visible_jobs(other).exists()
+        assert queries.count_jobs_by_state(other)["waiting"] == 0

@@ -45,14 +45,14 @@ class Hall:
 def council(members: int = 21, procedure: str = "council", *, posted: bool = True) -> Hall:
     """Wanted, called, with everybody listed; the notice hangs in time."""
     town = build()
-    opened = actions.open_meeting(
+    opened = actions.create_meeting(
         procedure=procedure, title="停车怎么停", place=town.gh, convenor=town.committee, by=town.secretary, now=NOW
     )
     hall = Hall(town, opened.thread.number, [], {})
     hall.people = [add_person(name=f"成员{n}", place=town.door, by=SYSTEM, now=NOW) for n in range(members)]
     hall.does("add_item", NOW, title="北门装道闸")
     hall.does("call", NOW, starts_at=START, room="二楼")
-    hall.does("enlist", NOW, lines=[actions.Entitled("member", person) for person in hall.people])
+    hall.does("enlist", NOW, lines=[actions.NewRollLine("member", person) for person in hall.people])
     hall.does("send_material", NOW, order=1, text="两种道闸的报价")
     if posted:
         hall.does("post_notice", NOW, posted_at=NOW, where="东门宣传栏")

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
 
-from mulin.core.meetings.rules import Item, Meeting, Notice, Phase, Procedure, Seat, Share
+from mulin.core.meetings.rules import AgendaItemState, MeetingPhase, MeetingState, PostedNotice, Procedure, Seat, Share
 
 START = datetime(2026, 11, 24, 11, 0, tzinfo=UTC)  # 19:00 on the wall
 COUNCIL = Procedure(
@@ -31,7 +31,7 @@ def seats(count, **more):
 
 def meeting(present=14, entitled=21, **more):
     facts = {
-        "phase": Phase.OPEN,
+        "phase": MeetingPhase.OPEN,
         "kind": "council",
         "title": "会",
         "place": "BG/GH/",
@@ -39,11 +39,11 @@ def meeting(present=14, entitled=21, **more):
         "opened_at": START,
         "procedure": COUNCIL,
         "entitled": entitled,
-        "items": {1: Item("路灯", purpose="decide")},
+        "items": {1: AgendaItemState("路灯", purpose="decide")},
         "seats": seats(present),
-        "notices": (Notice(START - timedelta(days=3), "大门口"),),
+        "notices": (PostedNotice(START - timedelta(days=3), "大门口"),),
     }
-    return Meeting(**facts | more)
+    return MeetingState(**facts | more)
 
 
 def left(held, *gone, at):

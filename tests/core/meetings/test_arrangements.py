@@ -8,7 +8,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions
 from mulin.core.meetings.models import Invitation
 from mulin.core.notifications import following, watching
-from mulin.core.people.actions import mark_left, stay
+from mulin.core.people.actions import record_departure, undo_departure
 from mulin.core.places.models import Facility, FormerHours
 from mulin.core.records import owed
 from mulin.core.refusals import Refusal
@@ -25,30 +25,30 @@ def world(db):
 @pytest.fixture
 def meeting(world):
     room("活动室", None)
-    made = actions.open_meeting(title="停车", place=world.gh, kind="talk", by=SYSTEM, now=at(0, 9))
-    actions.add_item(number=made.thread.number, title="划车位", by=SYSTEM, now=at(0, 9))
-    actions.call(number=made.thread.number, starts_at=at(9, 14), room="活动室", by=SYSTEM, now=at(0, 9))
+    made = actions.create_meeting(title="停车", place=world.gh, kind="talk", by=SYSTEM, now=at(0, 9))
+    actions.add_agenda_item(number=made.thread.number, title="划车位", by=SYSTEM, now=at(0, 9))
+    actions.call_meeting(number=made.thread.number, starts_at=at(9, 14), room="活动室", by=SYSTEM, now=at(0, 9))
     return made
 
 
 def test_who_comes_hears_that_the_room_is_closed_and_that_it_is_open_again(world, meeting):
-    following.follow(thread=meeting.thread, person=world.wang, by=world.worker, now=at(0, 10), comes=True)
+    following.follow_thread(thread=meeting.thread, person=world.wang, by=world.worker, now=at(0, 10), comes=True)
     Facility.objects.update(ends_on=at(0, 12).date())
-    watching.check(now=at(1, 9))
-    assert [task.text for task in owed.waiting(world.clerk, now=at(1, 9), only="meetings.setback")] == [
+    watching.check_arrangements(now=at(1, 9))
+    assert [task.text for task in owed.list_open_tasks(world.clerk, now=at(1, 9), only="meetings.setback")] == [
         "停车 · 场地已停用"
     ]
     assert ring(world.wang, at(1, 9)) == ["“停车”原定的活动室停用了。请先别去，社区定好地方再通知您。"]
     Facility.objects.update(ends_on=None)
-    watching.check(now=at(2, 9))
+    watching.check_arrangements(now=at(2, 9))
     assert ring(world.wang, at(2, 9)) == ["活动室又能用了，“停车”照常在那里开。"]
 
 
 def test_who_comes_hears_that_the_room_is_no_longer_open_at_that_time(world, meeting):
-    following.follow(thread=meeting.thread, person=world.wang, by=world.worker, now=at(0, 10), comes=True)
+    following.follow_thread(thread=meeting.thread, person=world.wang, by=world.worker, now=at(0, 10), comes=True)
     FormerHours.objects.create(facility=Facility.objects.get(), hours="", replaced_at=at(0, 12))
     Facility.objects.update(hours="08:00-12:00")
-    watching.check(now=at(1, 9))
+    watching.check_arrangements(now=at(1, 9))
     assert ring(world.wang, at(1, 9)) == [
         "“停车”：活动室的开放时间改了，原定的时间可能不开门。去以前请先打电话问社区。"
     ]
@@ -59,23 +59,23 @@ def test_who_comes_hears_that_the_room_is_no_longer_open_at_that_time(world, mee
 )
 def test_the_convenor_is_asked_to_take_somebody_who_is_gone_off_the_roll(world, meeting, capacity, died, asked):
     def tasks():
-        return [task.text for task in owed.waiting(world.clerk, now=at(1, 9), only="meetings.gone")]
+        return [task.text for task in owed.list_open_tasks(world.clerk, now=at(1, 9), only="meetings.gone")]
 
     how = {"by": SYSTEM, "now": at(0, 10)}
-    lines = [actions.Entitled(capacity, one) for one in (world.wang, world.li)]
-    hers, _other = actions.enlist(number=meeting.thread.number, lines=lines, **how)
-    mark_left(person=world.wang, died=died, **how)
+    lines = [actions.NewRollLine(capacity, one) for one in (world.wang, world.li)]
+    hers, _other = actions.add_to_roll(number=meeting.thread.number, lines=lines, **how)
+    record_departure(person=world.wang, died=died, **how)
     assert tasks() == ["停车"] * asked
-    stay(person=world.wang, **how)
+    undo_departure(person=world.wang, **how)
     assert tasks() == []
-    mark_left(person=world.wang, died=died, **how)
-    actions.strike_off(number=meeting.thread.number, listed=hers.uuid, **how)
+    record_departure(person=world.wang, died=died, **how)
+    actions.remove_from_roll(number=meeting.thread.number, listed=hers.uuid, **how)
     assert tasks() == []
 
 
 def test_a_unit_cannot_accept_an_invitation_after_the_hours_of_the_meeting(world, meeting):
     number = meeting.thread.number
-    actions.invite(number=number, unit=world.property, by=SYSTEM, now=at(0, 10))
+    actions.invite_to_meeting(number=number, unit=world.property, by=SYSTEM, now=at(0, 10))
     invited = Invitation.objects.get(unit=world.property).uuid
     how = {"number": number, "invited": invited, "answer": "comes", "by": world.unit}
     actions.answer_invitation(now=at(9, 15.9), **how)

@@ -5,8 +5,8 @@ from dataclasses import replace
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from mulin.core.meetings.rules import lost_at, quorum_at, step
-from mulin.core.records.writing import Line
+from mulin.core.meetings.rules import apply_meeting_entry, compute_headcount_at, find_quorum_lost_time
+from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 from tests.core.meetings.procedures import COUNCIL, meeting, minutes
 
@@ -68,7 +68,7 @@ def test_every_minute_counts_who_is_there_and_no_others(acts):
         verb, fact = entry(what, who, other, minute)
         allowed = hand.allows(what, who, other)
         try:
-            state = step(state, Line(verb, "login:x", "", minutes(minute), fact))
+            state = apply_meeting_entry(state, EntryData(verb, "login:x", "", minutes(minute), fact))
         except Refusal:
             assert not allowed, (what, who, other)
         else:
@@ -76,11 +76,11 @@ def test_every_minute_counts_who_is_there_and_no_others(acts):
             hand.note(what, who, other)
         seen.append(hand.counts())
     for minute, (present, _aside) in enumerate(seen):
-        assert quorum_at(PROCEDURE, state, minutes(minute)).present == present
-    last = quorum_at(PROCEDURE, state, minutes(len(acts)), 1)
+        assert compute_headcount_at(PROCEDURE, state, minutes(minute)).present == present
+    last = compute_headcount_at(PROCEDURE, state, minutes(len(acts)), 1)
     assert (last.present, last.conflicted) == seen[-1]
     few = [present < 6 for present, _aside in seen]  # two thirds of nine
-    since = lost_at(PROCEDURE, state, minutes(len(acts)))
+    since = find_quorum_lost_time(PROCEDURE, state, minutes(len(acts)))
     if not few[-1]:
         assert since is None
     else:

@@ -13,7 +13,7 @@ from mulin.apps.deliberation.rules.counting import questioned
 from mulin.apps.voice.actions import intake, matters
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.meetings import actions, queries
-from mulin.core.meetings.rules.tally import Count
+from mulin.core.meetings.rules.tally import ChannelCount
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications.models import Notification
 from mulin.core.records import checks
@@ -34,9 +34,9 @@ def test_other_words_than_those_on_the_wall_are_not_voted_on() -> None:
         hall.does("strike_item", NOW, order=1, reason="不想议")
     for title, unannounced in (("南门不装道闸", True), ("南门装道闸", False)):
         hall.does("correct_item", at(-60), order=1, title=title)
-        assert queries.state(hall.row).items[1].unannounced == unannounced
+        assert queries.load_meeting_state(hall.row).items[1].unannounced == unannounced
     assert hall.does("add_item", NOW, title="再一项").order == 3
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_a_vote_that_rested_on_somebody_who_never_came_is_questioned() -> None:
@@ -50,19 +50,19 @@ def test_a_vote_that_rested_on_somebody_who_never_came_is_questioned() -> None:
     motion = room.move(item=1, text="装", mover=hall.seats[mover], **how).uuid
     room.second(motion=motion, seat=hall.seats[seconder], **how)
     room.close_debate(motion=motion, **how)
-    room.count(motion=motion, counts=[Count("hand", 3, 0, 0)], **how)
+    room.count(motion=motion, counts=[ChannelCount("hand", 3, 0, 0)], **how)
     with pytest.raises(Refusal, match="议起来了"):
         hall.does("correct_item", at(6), order=1, title="别的")
     with pytest.raises(Refusal, match="有人来过"):
         hall.does("strike_sign_in", at(6), seat=hall.seats[mover])
     hall.does("strike_sign_in", at(6), seat=act)
-    state = queries.state(hall.row)
+    state = queries.load_meeting_state(hall.row)
     assert questioned(state, room_of(hall.row).motions[str(motion)])
     people = sitters(hall.row, state, hall.town.secretary, at(6))
     assert ([one.n for one in people], named(people, "3").name) == ([2, 3], seconder.name)
     with pytest.raises(Refusal, match="已经去掉"):
         hall.does("sign_in", at(7), person=never, act=act)
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 @pytest.mark.parametrize("heard", [False, True])
@@ -72,13 +72,13 @@ def test_who_was_called_for_a_mistyped_number_need_not_come(*, heard: bool) -> N
     slip = intake.record(words="灯坏了", channel="counter", place=world.door, speaker=said, by=world.worker, now=NOON)
     hers = slip.voice.thread.number
     matters.open_matter(number=hers, title="灯坏了", description="楼道", category="other", klass="ordinary", **how)
-    number = actions.open_meeting(kind="talk", title="说说", place=world.gh, by=world.clerk, now=NOON).thread.number
-    actions.add_item(number=number, title="停车", about=hers, **how)
-    actions.call(number=number, starts_at=later(days=9), room="二楼", **how)
+    number = actions.create_meeting(kind="talk", title="说说", place=world.gh, by=world.clerk, now=NOON).thread.number
+    actions.add_agenda_item(number=number, title="停车", about=hers, **how)
+    actions.call_meeting(number=number, starts_at=later(days=9), room="二楼", **how)
     waiting = Notification.objects.filter(about=number, done_at=None).values_list("text", flat=True)
     if heard:
-        notifications.told(numbers=[hers], reached=True, **how)
-    actions.correct_item(number=number, order=1, title="停车", **how)
+        notifications.record_contact_attempt(numbers=[hers], reached=True, **how)
+    actions.correct_agenda_item(number=number, order=1, title="停车", **how)
     assert ["不用专门来" in text for text in waiting.all()] == [True] * heard
-    actions.correct_item(number=number, order=1, title="停车", about=hers, **how)
+    actions.correct_agenda_item(number=number, order=1, title="停车", about=hers, **how)
     assert "请您来" in waiting.order_by("pk").last()

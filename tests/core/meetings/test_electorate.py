@@ -5,8 +5,8 @@ from datetime import date
 import pytest
 
 from mulin.core.gate import SYSTEM
-from mulin.core.meetings.actions.eligibility import AgeUnclear, NoVote, need_voter
-from mulin.core.meetings.queries.electorate import electorate
+from mulin.core.meetings.actions.eligibility import AgeUnclear, NoVote, require_eligible_voter
+from mulin.core.meetings.queries.electorate import count_electorate
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from tests.core.nouns import NOW, TODAY, build
@@ -26,16 +26,16 @@ def test_adults_and_their_doors_are_counted_until_the_day_they_leave():
     ):
         add_person(name=name, place=place, birth_year=born, by=SYSTEM, now=NOW)
     Person.objects.filter(name="要搬走的").update(left_on=date(2026, 11, 25))
-    assert electorate(town.gh.path, date(2026, 11, 24)) == {"adults": 4, "households": 2}
-    assert electorate(town.gh.path, date(2026, 11, 25)) == {"adults": 3, "households": 1}
-    assert electorate(town.three.path, date(2027, 1, 1)) == {"adults": 3, "households": 2}
+    assert count_electorate(town.gh.path, date(2026, 11, 24)) == {"adults": 4, "households": 2}
+    assert count_electorate(town.gh.path, date(2026, 11, 25)) == {"adults": 3, "households": 1}
+    assert count_electorate(town.three.path, date(2027, 1, 1)) == {"adults": 3, "households": 2}
 
 
 def test_a_voter_is_eighteen_and_has_not_left_by_that_day():
     def ask(born, left_on=None, *, of_age=False):
         person = Person(pk=1, birth_year=born, left_on=left_on, place_path="BG/GH/")
         try:
-            need_voter(person, path="BG/GH/", age=18, day=TODAY, of_age=of_age)
+            require_eligible_voter(person, path="BG/GH/", age=18, day=TODAY, of_age=of_age)
         except (AgeUnclear, NoVote) as refusal:
             return type(refusal)
         return None

@@ -9,14 +9,14 @@ from django.db import connection
 from django.http import Http404
 from django.test.utils import CaptureQueriesContext
 
-from mulin.core.gate import PASSER_BY
+from mulin.core.gate import ANONYMOUS
 from mulin.core.meetings import actions, queries
-from mulin.core.meetings.actions import AlreadyThere, Coming
+from mulin.core.meetings.actions import AlreadyThere, SignInLine
 from mulin.core.meetings.actions.door import Namesake
 from mulin.core.meetings.models import Attendance
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 from tests.core.meetings.halls import at, council
 from tests.core.nouns import NOW
@@ -30,37 +30,37 @@ def test_a_long_sheet_takes_no_more_queries_than_a_short_one():
     asked = []
     for minute, people in enumerate((hall.people[1:2], hall.people[2:])):
         with CaptureQueriesContext(connection) as made:
-            hall.does("sign_in_sheet", at(minute), lines=[Coming(person=one) for one in people])
+            hall.does("sign_in_sheet", at(minute), lines=[SignInLine(person=one) for one in people])
         asked.append(len(made))
     assert asked[0] == asked[1]
-    assert queries.headcount(hall.row, at(5)).present == 12
-    assert list(checks.findings()) == []
+    assert queries.compute_meeting_headcount(hall.row, at(5)).present == 12
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_each_line_of_a_sheet_knows_of_those_above_it_and_is_refused_alone():
     hall = council(2)
     first, second = hall.people
     lines = [
-        Coming(person=first, at=at(0), went=at(10)),
-        Coming(person=first, at=at(20)),
-        Coming(person=first, at=at(21)),
-        Coming(listed=uuid4()),
-        Coming(name="周老师", capacity="guest"),
-        Coming(name="周老师", unit=hall.town.committee),
-        Coming(person=second, at=at(5), went=at(4)),
+        SignInLine(person=first, at=at(0), went=at(10)),
+        SignInLine(person=first, at=at(20)),
+        SignInLine(person=first, at=at(21)),
+        SignInLine(listed=uuid4()),
+        SignInLine(name="周老师", capacity="guest"),
+        SignInLine(name="周老师", unit=hall.town.committee),
+        SignInLine(person=second, at=at(5), went=at(4)),
     ]
     came, back, *refused, guest, namesake, too_early = hall.does("sign_in_sheet", at(30), lines=lines)
     assert came == back == refused[0].seat
     assert [type(one) for one in (*refused, namesake, too_early)] == [AlreadyThere, Refusal, Namesake, Refusal]
     assert namesake.seat == guest
-    assert queries.state(hall.row).seats[str(came.uuid)].away == ((at(10), at(20)),)
+    assert queries.load_meeting_state(hall.row).seats[str(came.uuid)].away == ((at(10), at(20)),)
     assert list(Attendance.objects.order_by("pk").values_list("person", flat=True)) == [first.pk, None, second.pk]
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_refused_line_can_be_sent_again_and_a_done_one_changes_nothing():
     hall = council(1)
-    lines = [Coming(person=hall.people[0], act=uuid4())]
+    lines = [SignInLine(person=hall.people[0], act=uuid4())]
     assert "离开会还早" in str(hall.does("sign_in_sheet", NOW, lines=lines)[0])
     seats = hall.does("sign_in_sheet", at(0), lines=lines)
     entries = Entry.objects.count()
@@ -70,27 +70,30 @@ def test_a_refused_line_can_be_sent_again_and_a_done_one_changes_nothing():
 
 def test_a_kept_meeting_is_read_once():
     hall = council(1)
-    with CaptureQueriesContext(connection) as made, actions.keeping(hall.number, by=hall.town.secretary, now=NOW):
+    with (
+        CaptureQueriesContext(connection) as made,
+        actions.batch_meeting_actions(hall.number, by=hall.town.secretary, now=NOW),
+    ):
         orders = [hall.does("add_item", NOW, title=title).order for title in ("路灯", "长凳", "车棚")]
     assert orders == [2, 3, 4]
     assert sum('FROM "records_entry"' in one["sql"] for one in made) == 1
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_kept_meeting_forgets_what_was_undone():
     hall = council(1)
     by = hall.town.secretary
-    with actions.keeping(hall.number, by=by, now=NOW):
-        with pytest.raises(KeyError), writing(by=by, now=NOW):  # noqa: PT012
+    with actions.batch_meeting_actions(hall.number, by=by, now=NOW):
+        with pytest.raises(KeyError), write_to_register(by=by, now=NOW):  # noqa: PT012
             hall.does("add_item", NOW, title="路灯")
             raise KeyError
         assert hall.does("add_item", NOW, title="长凳").order == 2
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_actions_on_a_kept_meeting_ask_the_gate_and_fail_together():
     hall = council(1)
-    with pytest.raises(Http404), actions.keeping(hall.number, by=hall.town.secretary, now=NOW):  # noqa: PT012
+    with pytest.raises(Http404), actions.batch_meeting_actions(hall.number, by=hall.town.secretary, now=NOW):  # noqa: PT012
         hall.does("add_item", NOW, title="路灯")
-        actions.add_item(number=hall.number, title="车棚", by=PASSER_BY, now=NOW)
-    assert hall.row.agenda.count() == len(queries.state(hall.row).items) == 1
+        actions.add_agenda_item(number=hall.number, title="车棚", by=ANONYMOUS, now=NOW)
+    assert hall.row.agenda.count() == len(queries.load_meeting_state(hall.row).items) == 1

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from mulin.core.meetings.rules import Share
-from mulin.core.meetings.rules.limits import laxer_than_street, notice_binds, too_lax
+from mulin.core.meetings.rules.limits import is_laxer_than_law, is_laxer_than_subdistrict, is_notice_period_statutory
 from mulin.core.meetings.rules.usual import SHIPPED
 
 
@@ -26,12 +26,12 @@ from mulin.core.meetings.rules.usual import SHIPPED
     ],
 )
 def test_which_figures_fall_short_of_the_law(code, name, allowed, lax):
-    found = [too_lax(SHIPPED[code], name, value) for value in (*allowed, *lax)]
+    found = [is_laxer_than_law(SHIPPED[code], name, value) for value in (*allowed, *lax)]
     assert found == [False] * len(allowed) + [True] * len(lax)
 
 
 def test_what_the_sub_district_made_stricter_binds_where_a_law_sets_the_figure():
     bound, free = (replace(SHIPPED[code], notice_days=12, sources={}) for code in ("assembly", "delegates"))
-    assert [laxer_than_street(bound, "notice_days", days) for days in (12, 11)] == [False, True]
-    assert not laxer_than_street(free, "notice_days", 1)
-    assert (notice_binds(bound), notice_binds(free)) == (True, False)
+    assert [is_laxer_than_subdistrict(bound, "notice_days", days) for days in (12, 11)] == [False, True]
+    assert not is_laxer_than_subdistrict(free, "notice_days", 1)
+    assert (is_notice_period_statutory(bound), is_notice_period_statutory(free)) == (True, False)

@@ -5,27 +5,27 @@ from django.http import Http404
 
 from mulin.core import events, publishing
 from mulin.core.events import MeetingDecided, MeetingWanted
-from mulin.core.gate import PASSER_BY, SYSTEM
+from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.groups.models import Group
 from mulin.core.meetings import queries
 from mulin.core.meetings.actions import (
-    add_item,
-    call,
-    cancel,
-    close,
-    dispose,
-    invite,
-    open_meeting,
-    sign_in,
-    sign_out,
-    want,
+    add_agenda_item,
+    call_meeting,
+    cancel_meeting,
+    close_meeting,
+    create_meeting,
+    invite_to_meeting,
+    record_item_result,
+    request_meeting,
+    sign_in_attendee,
+    sign_out_attendee,
 )  # fmt: skip
-from mulin.core.meetings.actions.calling import meeting_version
+from mulin.core.meetings.actions.calling import compute_meeting_version
 from mulin.core.meetings.models import AgendaItem, Attendance, Meeting
 from mulin.core.people.actions import add_person
 from mulin.core.records import checks
 from mulin.core.records.models import Entry, Thread
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Changed, Refusal
 from tests.core.nouns import NOW, build, later
 
@@ -41,7 +41,7 @@ def town():
 @pytest.fixture
 def matter(town):
     """A thread that wants a meeting."""
-    with writing(by=SYSTEM, now=NOW) as writer:
+    with write_to_register(by=SYSTEM, now=NOW) as writer:
         thread = writer.open_thread(
             kind="matter",
             place_code="GH",
@@ -64,18 +64,18 @@ def heard():
 
 
 def wanted(matter):
-    events.publish(MeetingWanted(matter, "路灯", "BG/GH/3/", NOW))
+    events.publish_event(MeetingWanted(matter, "路灯", "BG/GH/3/", NOW))
     return Meeting.objects.select_related("thread").get()
 
 
 def called(town, matter):
     number = wanted(matter).thread.number
-    call(number=number, starts_at=START, room="二楼", notice="都来", by=town.secretary, now=NOW)
+    call_meeting(number=number, starts_at=START, room="二楼", notice="都来", by=town.secretary, now=NOW)
     return number
 
 
 def nothing_found():
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_matter_at_the_top_gets_a_meeting(town, matter):
@@ -84,7 +84,7 @@ def test_a_matter_at_the_top_gets_a_meeting(town, matter):
     assert meeting.thread.number.startswith("GH-2026-")
     assert (meeting.thread.title, meeting.thread.public) == ("商议：路灯", True)
     assert meeting.agenda.get().about == matter
-    assert want(number=matter, title="路灯", place_path="BG/GH/3/", now=NOW) == meeting  # not a second one
+    assert request_meeting(number=matter, title="路灯", place_path="BG/GH/3/", now=NOW) == meeting  # not a second one
     assert Meeting.objects.count() == 1
     nothing_found()
 
@@ -92,21 +92,21 @@ def test_a_matter_at_the_top_gets_a_meeting(town, matter):
 def test_who_has_to_move_is_asked_by_one_press(town, matter):
     meeting = wanted(matter)
     Thread.objects.filter(number=matter).update(holder_ref=str(town.property.uuid))
-    assert list(queries.needed(meeting, Group.objects.all())) == [town.property]
-    invite(number=meeting.thread.number, unit=town.property, by=town.secretary, now=NOW)
-    assert not queries.needed(meeting, Group.objects.all())
+    assert list(queries.list_uninvited_responsible_units(meeting, Group.objects.all())) == [town.property]
+    invite_to_meeting(number=meeting.thread.number, unit=town.property, by=town.secretary, now=NOW)
+    assert not queries.list_uninvited_responsible_units(meeting, Group.objects.all())
 
 
 def test_a_whole_meeting(town, matter, heard):
     number = called(town, matter)
     wang = add_person(name="王桂芳", place=town.door, by=SYSTEM, now=NOW)
-    sign_in(number=number, person=wang, by=town.secretary, now=START)
-    sign_in(number=number, office=town.head, by=town.secretary, now=START)
-    guest = sign_in(number=number, name="路过的人", capacity="guest", by=town.secretary, now=START)
-    sign_out(number=number, seat=guest.uuid, by=town.secretary, now=START + timedelta(minutes=20))
-    dispose(number=number, order=1, text="换声控灯", by=town.secretary, now=START + timedelta(hours=1))
+    sign_in_attendee(number=number, person=wang, by=town.secretary, now=START)
+    sign_in_attendee(number=number, office=town.head, by=town.secretary, now=START)
+    guest = sign_in_attendee(number=number, name="路过的人", capacity="guest", by=town.secretary, now=START)
+    sign_out_attendee(number=number, seat=guest.uuid, by=town.secretary, now=START + timedelta(minutes=20))
+    record_item_result(number=number, order=1, text="换声控灯", by=town.secretary, now=START + timedelta(hours=1))
     assert heard == [MeetingDecided(number, matter, "换声控灯", town.secretary.ref, START + timedelta(hours=1))]
-    close(number=number, summary="定了换灯。", by=town.secretary, now=START + timedelta(hours=2))
+    close_meeting(number=number, summary="定了换灯。", by=town.secretary, now=START + timedelta(hours=2))
     meeting = Meeting.objects.select_related("thread").get()
     assert (meeting.state, meeting.summary, meeting.thread.state) == ("held", "定了换灯。", "held")
     verbs = list(Entry.objects.filter(thread=meeting.thread).order_by("seq").values_list("verb", flat=True))
@@ -138,23 +138,23 @@ def test_a_whole_meeting(town, matter, heard):
 )
 def test_verify_finds_what_was_changed_behind_the_register(town, matter, heard, tamper):
     number = called(town, matter)
-    sign_in(number=number, office=town.head, by=town.secretary, now=START)
-    dispose(number=number, order=1, text="换灯", by=town.secretary, now=START)
-    close(number=number, summary="定了", by=town.secretary, now=START)
+    sign_in_attendee(number=number, office=town.head, by=town.secretary, now=START)
+    record_item_result(number=number, order=1, text="换灯", by=town.secretary, now=START)
+    close_meeting(number=number, summary="定了", by=town.secretary, now=START)
     nothing_found()
     tamper()
-    assert [finding.where for finding in checks.findings()] == [number]
+    assert [finding.where for finding in checks.run_integrity_checks()] == [number]
 
 
 def test_what_was_left_over_waits_for_another_meeting(town, matter, heard):
     number = called(town, matter)
-    sign_in(number=number, office=town.head, by=town.secretary, now=START)
-    dispose(number=number, order=1, text="材料不全,下次再议", postponed=True, by=town.secretary, now=START)
+    sign_in_attendee(number=number, office=town.head, by=town.secretary, now=START)
+    record_item_result(number=number, order=1, text="材料不全,下次再议", postponed=True, by=town.secretary, now=START)
     assert heard == []
-    close(number=number, summary="留到下次", by=town.secretary, now=START)
+    close_meeting(number=number, summary="留到下次", by=town.secretary, now=START)
     new = Meeting.objects.get(state="wanted")
     assert new.agenda.get().about == matter
-    cancel(number=new.thread.number, reason="停电", by=town.secretary, now=START)
+    cancel_meeting(number=new.thread.number, reason="停电", by=town.secretary, now=START)
     assert Meeting.objects.get(state="wanted").agenda.get().about == matter
     assert Meeting.objects.count() == 3
     nothing_found()
@@ -166,49 +166,50 @@ def test_a_handler_that_fails_undoes_the_decision(town, matter):
 
     with publishing._handlers.override({MeetingDecided: (broken,)}):
         number = called(town, matter)
-        sign_in(number=number, office=town.head, by=town.secretary, now=START)
+        sign_in_attendee(number=number, office=town.head, by=town.secretary, now=START)
         before = Entry.objects.count()
         with pytest.raises(RuntimeError):
-            dispose(number=number, order=1, text="换灯", by=town.secretary, now=START)
+            record_item_result(number=number, order=1, text="换灯", by=town.secretary, now=START)
         assert Entry.objects.count() == before
         assert AgendaItem.objects.get().disposition == ""
         nothing_found()
 
 
 def test_a_meeting_nobody_asked_for(town):
-    meeting = open_meeting(kind="talk", title="春季恳谈", place=town.gh, by=town.secretary, now=NOW, key="k")
-    assert open_meeting(kind="talk", title="春季恳谈", place=town.gh, by=town.secretary, now=NOW, key="k") == meeting
-    item = add_item(number=meeting.thread.number, title="乱停车", by=town.secretary, now=NOW, key="i")
-    assert add_item(number=meeting.thread.number, title="乱停车", by=town.secretary, now=NOW, key="i") == item
+    meeting = create_meeting(kind="talk", title="春季恳谈", place=town.gh, by=town.secretary, now=NOW, key="k")
+    assert create_meeting(kind="talk", title="春季恳谈", place=town.gh, by=town.secretary, now=NOW, key="k") == meeting
+    item = add_agenda_item(number=meeting.thread.number, title="乱停车", by=town.secretary, now=NOW, key="i")
+    assert add_agenda_item(number=meeting.thread.number, title="乱停车", by=town.secretary, now=NOW, key="i") == item
     nothing_found()
     for wrong in ({"kind": "ball"}, {"title": ""}, {"title": "长" * 500}, {"place": town.three}):
         with pytest.raises(Refusal):
-            open_meeting(**{"kind": "talk", "title": "会", "place": town.gh, **wrong}, by=SYSTEM, now=NOW)
+            create_meeting(**{"kind": "talk", "title": "会", "place": town.gh, **wrong}, by=SYSTEM, now=NOW)
 
 
 def test_agenda_items_name_threads_that_exist(town, matter):
-    number = open_meeting(kind="talk", title="恳谈", place=town.gh, by=town.secretary, now=NOW).thread.number
+    number = create_meeting(kind="talk", title="恳谈", place=town.gh, by=town.secretary, now=NOW).thread.number
     assert (
-        add_item(number=number, title="路灯", about=f" {matter.lower()} ", by=town.secretary, now=NOW).about == matter
+        add_agenda_item(number=number, title="路灯", about=f" {matter.lower()} ", by=town.secretary, now=NOW).about
+        == matter
     )
     for about in ("GH-2026-999999-0", "GH-2026-000999-9", "随便"):
         with pytest.raises(Refusal):
-            add_item(number=number, title="x", about=about, by=town.secretary, now=NOW)
+            add_agenda_item(number=number, title="x", about=about, by=town.secretary, now=NOW)
 
 
 def test_nobody_signs_in_twice(town, matter):
     number = called(town, matter)
     wang = add_person(name="王桂芳", place=town.door, by=SYSTEM, now=NOW)
-    seat = sign_in(number=number, person=wang, by=town.secretary, now=START, key="a")
-    assert sign_in(number=number, person=wang, by=town.secretary, now=START, key="a") == seat
+    seat = sign_in_attendee(number=number, person=wang, by=town.secretary, now=START, key="a")
+    assert sign_in_attendee(number=number, person=wang, by=town.secretary, now=START, key="a") == seat
     with pytest.raises(Refusal):
-        sign_in(number=number, person=wang, by=town.secretary, now=START)
-    sign_out(number=number, seat=seat.uuid, by=town.secretary, now=START)
-    sign_in(number=number, person=wang, by=town.secretary, now=START)  # came back
-    sign_in(number=number, name="同名的人", by=town.secretary, now=START)
+        sign_in_attendee(number=number, person=wang, by=town.secretary, now=START)
+    sign_out_attendee(number=number, seat=seat.uuid, by=town.secretary, now=START)
+    sign_in_attendee(number=number, person=wang, by=town.secretary, now=START)  # came back
+    sign_in_attendee(number=number, name="同名的人", by=town.secretary, now=START)
     with pytest.raises(Refusal, match="名字后面写上门牌"):
-        sign_in(number=number, name="同名的人", by=town.secretary, now=START)
-    sign_in(number=number, name="同名的人 3-201", by=town.secretary, now=START)
+        sign_in_attendee(number=number, name="同名的人", by=town.secretary, now=START)
+    sign_in_attendee(number=number, name="同名的人 3-201", by=town.secretary, now=START)
     nothing_found()
 
 
@@ -218,21 +219,21 @@ def test_nobody_signs_in_twice(town, matter):
 )
 def test_who_cannot_be_signed_in(town, matter, wrong):
     with pytest.raises(Refusal):
-        sign_in(number=called(town, matter), **wrong, by=town.secretary, now=START)
+        sign_in_attendee(number=called(town, matter), **wrong, by=town.secretary, now=START)
 
 
 def test_names_at_the_door(town, matter):
     number = called(town, matter)
     for name in ("𠮷田", "👵", "阿依古丽·买买提", "长" * 120):
-        assert sign_in(number=number, name=name, by=town.secretary, now=START).name == name
+        assert sign_in_attendee(number=number, name=name, by=town.secretary, now=START).name == name
 
 
 def test_calling_again_tells_when_somebody_was_faster(town, matter):
     meeting = wanted(matter)
-    number, before = meeting.thread.number, meeting_version(meeting)
-    call(number=number, starts_at=START, room="二楼", by=town.secretary, now=NOW, based_on=before)
+    number, before = meeting.thread.number, compute_meeting_version(meeting)
+    call_meeting(number=number, starts_at=START, room="二楼", by=town.secretary, now=NOW, based_on=before)
     with pytest.raises(Changed):
-        call(number=number, starts_at=START, room="三楼", by=town.secretary, now=NOW, based_on=before)
+        call_meeting(number=number, starts_at=START, room="三楼", by=town.secretary, now=NOW, based_on=before)
     assert Meeting.objects.get().room == "二楼"
 
 
@@ -241,23 +242,25 @@ def test_calling_again_tells_when_somebody_was_faster(town, matter):
 )
 def test_what_is_no_call(town, matter, wrong):
     with pytest.raises(Refusal):
-        call(number=wanted(matter).thread.number, **{"starts_at": START, "room": "r", **wrong}, by=SYSTEM, now=NOW)
+        call_meeting(
+            number=wanted(matter).thread.number, **{"starts_at": START, "room": "r", **wrong}, by=SYSTEM, now=NOW
+        )
 
 
 def test_who_may(town, matter):
     number = called(town, matter)
-    for viewer in (PASSER_BY, town.worker, town.stranger):
+    for viewer in (ANONYMOUS, town.worker, town.stranger):
         for act in (
-            lambda: call(number=number, starts_at=START, room="r", by=viewer, now=NOW),  # noqa: B023
-            lambda: add_item(number=number, title="x", by=viewer, now=NOW),  # noqa: B023
-            lambda: sign_in(number=number, name="x", by=viewer, now=START),  # noqa: B023
-            lambda: dispose(number=number, order=1, text="x", by=viewer, now=START),  # noqa: B023
-            lambda: close(number=number, summary="x", by=viewer, now=START),  # noqa: B023
-            lambda: cancel(number=number, reason="x", by=viewer, now=START),  # noqa: B023
-            lambda: open_meeting(kind="talk", title="x", place=town.gh, by=viewer, now=NOW),  # noqa: B023
+            lambda: call_meeting(number=number, starts_at=START, room="r", by=viewer, now=NOW),  # noqa: B023
+            lambda: add_agenda_item(number=number, title="x", by=viewer, now=NOW),  # noqa: B023
+            lambda: sign_in_attendee(number=number, name="x", by=viewer, now=START),  # noqa: B023
+            lambda: record_item_result(number=number, order=1, text="x", by=viewer, now=START),  # noqa: B023
+            lambda: close_meeting(number=number, summary="x", by=viewer, now=START),  # noqa: B023
+            lambda: cancel_meeting(number=number, reason="x", by=viewer, now=START),  # noqa: B023
+            lambda: create_meeting(kind="talk", title="x", place=town.gh, by=viewer, now=NOW),  # noqa: B023
         ):
             with pytest.raises(Http404):
                 act()
     with pytest.raises(Http404):
-        call(number="GH-2026-000777-1", starts_at=START, room="r", by=town.secretary, now=NOW)
+        call_meeting(number="GH-2026-000777-1", starts_at=START, room="r", by=town.secretary, now=NOW)
     assert Thread.objects.filter(kind="meeting").count() == 1

@@ -6,16 +6,16 @@ from django.urls import include, path
 from django.utils import timezone
 
 from mulin.core.gate import SYSTEM
-from mulin.core.meetings.actions import add_item, call, sign_in, want
+from mulin.core.meetings.actions import add_agenda_item, call_meeting, request_meeting, sign_in_attendee
 from mulin.core.meetings.models import Meeting
 from mulin.core.people.actions import add_person
 from mulin.core.records import checks
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from mulin.project.urls import urlpatterns as root
 from tests.core.nouns import NOW, build, client
 from tests.queries import no_query_per_row
 
-handler404 = "mulin.portal.errors.not_found"
+handler404 = "mulin.portal.errors.handle_not_found"
 urlpatterns = [path("", include("mulin.core.meetings.urls")), *root]
 pytestmark = [pytest.mark.django_db, pytest.mark.urls(__name__)]
 
@@ -32,7 +32,7 @@ def secretary(town):
 
 @pytest.fixture
 def matter(town):
-    with writing(by=SYSTEM, now=NOW) as writer:
+    with write_to_register(by=SYSTEM, now=NOW) as writer:
         thread = writer.open_thread(
             kind="matter",
             place_code="GH",
@@ -50,8 +50,8 @@ def matter(town):
 def number(town, matter):
     """A meeting that began an hour ago."""
     now = timezone.now()
-    number = want(number=matter, title="路灯", place_path="BG/GH/", now=now).thread.number
-    call(number=number, starts_at=now - timedelta(hours=1), room="二楼", notice="都来", by=SYSTEM, now=now)
+    number = request_meeting(number=matter, title="路灯", place_path="BG/GH/", now=now).thread.number
+    call_meeting(number=number, starts_at=now - timedelta(hours=1), room="二楼", notice="都来", by=SYSTEM, now=now)
     return number
 
 
@@ -63,8 +63,8 @@ def body(page):
 def test_a_page_asks_the_same_few_questions(town, number, secretary, rows):
     for index in range(rows):
         person = add_person(name=f"王{index:02}", place=town.at(f"3-{301 + index}"), by=SYSTEM, now=NOW)
-        sign_in(number=number, person=person, by=SYSTEM, now=timezone.now())
-        add_item(number=number, title=f"议题{index}", by=SYSTEM, now=timezone.now())
+        sign_in_attendee(number=number, person=person, by=SYSTEM, now=timezone.now())
+        add_agenda_item(number=number, title=f"议题{index}", by=SYSTEM, now=timezone.now())
     secretary.get("/desk/meetings/")  # the duty telephone and one's seat are asked once a minute
     with no_query_per_row():
         assert secretary.get(f"/desk/meetings/{number}/?q=王").status_code == 200
@@ -89,7 +89,7 @@ def test_a_meeting_without_a_procedure_is_called_and_leads_to_the_room(town, sec
     assert "张贴通知" not in page.partition('class="steps')[2].partition("</ol>")[0], "no notice is asked for"
     assert secretary.post(f"{address}cancel/", {"reason": "下雨"}).status_code == 302
     assert secretary.post(f"{address}cancel/", {"reason": "晚了"}).status_code == 422
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.mark.parametrize(

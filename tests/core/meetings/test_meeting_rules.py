@@ -2,8 +2,8 @@ from datetime import timedelta
 
 import pytest
 
-from mulin.core.meetings.rules import Phase, fold, step
-from mulin.core.records.writing import Line
+from mulin.core.meetings.rules import MeetingPhase, apply_meeting_entry, fold_meeting_entries
+from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 from tests.core.nouns import NOW
 
@@ -11,7 +11,7 @@ START = NOW + timedelta(days=3)
 
 
 def said(verb, at=NOW, **payload):
-    return Line(verb, "login:x", "", at, payload)
+    return EntryData(verb, "login:x", "", at, payload)
 
 
 def called(at=NOW, starts_at=START, room="二楼", **more):
@@ -39,11 +39,11 @@ WHOLE = [WANTED, ITEM, CALLED, IN, DISPOSED, CLOSED]
 
 
 def test_a_whole_meeting():
-    state = fold(WHOLE)
-    assert (state.phase, state.summary, state.room) == (Phase.HELD, "定了", "二楼")
+    state = fold_meeting_entries(WHOLE)
+    assert (state.phase, state.summary, state.room) == (MeetingPhase.HELD, "定了", "二楼")
     assert state.items[1].disposition == "换灯"
     assert state.seats["s1"].came_at == START
-    assert fold([]) is None
+    assert fold_meeting_entries([]) is None
 
 
 @pytest.mark.parametrize(
@@ -74,23 +74,23 @@ def test_a_whole_meeting():
     ],
 )  # fmt: skip
 def test_illegal_moves_are_refused_in_words(before, move):
-    state = fold(before)
+    state = fold_meeting_entries(before)
     with pytest.raises(Refusal) as refusal:
-        step(state, move)
+        apply_meeting_entry(state, move)
     assert str(refusal.value)
 
 
 def test_people_sign_in_before_it_begins_and_sign_out():
     early = START - timedelta(hours=1)
-    state = fold(
+    state = fold_meeting_entries(
         [WANTED, CALLED, said("signed_in", early, seat="s", capacity="", office="", came_at=early.isoformat())]
     )
-    after = step(state, said("signed_out", START, seat="s", left_at=START.isoformat()))
+    after = apply_meeting_entry(state, said("signed_out", START, seat="s", left_at=START.isoformat()))
     assert after.seats["s"].left_at == START
     with pytest.raises(Refusal):
-        step(after, said("signed_out", START, seat="s", left_at=START.isoformat()))
+        apply_meeting_entry(after, said("signed_out", START, seat="s", left_at=START.isoformat()))
 
 
 def test_a_meeting_may_be_written_down_afterwards_and_called_anew():
-    state = fold([WANTED, called(starts_at=NOW - timedelta(days=1)), called(starts_at=START)])
+    state = fold_meeting_entries([WANTED, called(starts_at=NOW - timedelta(days=1)), called(starts_at=START)])
     assert state.starts_at == START

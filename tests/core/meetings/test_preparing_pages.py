@@ -8,12 +8,12 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.core.gate import SYSTEM
-from mulin.core.groups.actions import join
+from mulin.core.groups.actions import add_group_member
 from mulin.core.meetings import queries
 from mulin.core.meetings.models import Listed, Meeting
 from mulin.core.people.actions import add_person
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.core.nouns import NOW, build, client
 from tests.queries import no_query_per_row
 from tests.world import photo
@@ -59,7 +59,7 @@ def test_from_the_procedure_to_the_notice_on_the_wall(town, desk):
 
     wang = add_person(name="王桂芳", place=town.door, by=SYSTEM, now=NOW)
     member = add_person(name="李老师", place=town.door, by=SYSTEM, now=NOW)
-    join(group=town.committee, person=member, on=local_day(NOW), by=SYSTEM, now=NOW)
+    add_group_member(group=town.committee, person=member, on=to_local_date(NOW), by=SYSTEM, now=NOW)
     adding = {"people": [wang.uuid], "names": "周师傅\n\n吴阿姨", "group": town.committee.pk, "capacity": "member"}
     assert desk.post(page + "roll/?q=王", adding).status_code == 302
     assert set(Listed.objects.values_list("name", flat=True)) == {"王桂芳", "李老师", "周师傅", "吴阿姨"}
@@ -74,7 +74,7 @@ def test_from_the_procedure_to_the_notice_on_the_wall(town, desk):
     assert "东门宣传栏" in text
     assert "/photo/" in text
     assert "会前准备已完成" in body(desk.get(page))
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
     second = begun(desk, town)
     assert "上一次名单上的 3 位" in body(desk.get(second + "roll/?do=add"))
@@ -113,7 +113,7 @@ def test_those_with_power_are_asked_and_answer(town, desk):
     desk.post(page + "invitations/", {"office": town.head.uuid})
     assert desk.post(page + "invitations/", {}).status_code == 422
     row = Meeting.objects.get()
-    (asked,) = queries.invitations(row)
+    (asked,) = queries.list_meeting_invitees(row)
     answer = f"{page}invitations/{asked.row.uuid}/"
     assert desk.post(answer, {"answer": "perhaps"}).status_code == 422
     desk.post(answer, {"answer": "declines", "words": "那天在区里开会"})
@@ -160,7 +160,7 @@ def test_a_procedure_is_read_by_everybody_and_changed_from_a_day_on(town, desk):
     typed = {
         "notice_days": 5, "material_days": 2, "representatives_least": 0, "quorum": "2/3", "majority": "1/2+",
         "speech_seconds": 120, "speeches_each": 2, "proxies": 0, "summary_days": 7, "posting_days": 15,
-        "starts_on": local_day(timezone.now()), "source": "社区议事规则第五条",
+        "starts_on": to_local_date(timezone.now()), "source": "社区议事规则第五条",
     }  # fmt: skip
     assert office.post("/desk/procedures/council/", typed | {"source": " "}).status_code == 422
     assert office.post("/desk/procedures/council/", typed | {"notice_days": -1}).status_code == 422
@@ -169,7 +169,7 @@ def test_a_procedure_is_read_by_everybody_and_changed_from_a_day_on(town, desk):
     text = body(reader.get("/procedures/council/"))
     assert "提前 5 天贴出" in text
     assert "社区议事规则第五条" in text
-    held = queries.state(Meeting.objects.get()).procedure
+    held = queries.load_meeting_state(Meeting.objects.get()).procedure
     assert held.notice_days == 3  # what was called before keeps its rules
     desk.post(page + "call/", {"way": "council", "title": "停车", "starts_at": in_days(6), "room": "二楼"})
-    assert queries.state(Meeting.objects.get()).procedure.notice_days == 5
+    assert queries.load_meeting_state(Meeting.objects.get()).procedure.notice_days == 5

@@ -11,7 +11,7 @@ from mulin.core.meetings.models import Attendance, Invitation, Listed, Minutes, 
 from mulin.core.people import personal_data
 from mulin.core.records import checks, entry_text, retention
 from mulin.core.records.models import Attachment, Entry, Sealed
-from mulin.core.records.writing import lines_of
+from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Changed, Refusal
 from tests.core.meetings.halls import START, at, council
 from tests.core.nouns import NOW, SYSTEM
@@ -21,7 +21,7 @@ pytestmark = pytest.mark.django_db
 
 
 def nothing_found():
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_council_loses_its_quorum_is_called_again_and_decides():
@@ -29,11 +29,11 @@ def test_a_council_loses_its_quorum_is_called_again_and_decides():
     hall.come(*hall.people[:14])
     hall.does("take_chair", at(-1), seat=hall.seats[hall.people[0]])
     assert hall.does("open_session", at(0)).phase == "open"
-    assert queries.findings(hall.row, "vote", at(41), 1) == []
+    assert queries.list_procedure_violations(hall.row, "vote", at(41), 1) == []
     with pytest.raises(Refusal, match="够法定人数"):
         hall.does("break_off", at(41))
     hall.does("sign_out", at(42), seat=hall.seats[hall.people[13]])
-    (lost,) = queries.findings(hall.row, "vote", at(50), 1)
+    (lost,) = queries.list_procedure_violations(hall.row, "vote", at(50), 1)
     assert lost.words == "19:42 起不足法定人数：应到 21，在场 13，至少要 14。"
     broken = hall.does("break_off", at(50)).broken[0]
     assert (broken.entitled, broken.present, hall.row.state) == (21, 13, "inquorate")
@@ -44,20 +44,24 @@ def test_a_council_loses_its_quorum_is_called_again_and_decides():
     again = START + timedelta(days=7)
     hall.does("call", at(60), starts_at=again, room="二楼")
     assert list(hall.row.agenda.values_list("title", flat=True)) == ["北门装道闸"]
-    assert queries.state(hall.row).sitting == 2
+    assert queries.load_meeting_state(hall.row).sitting == 2
     with pytest.raises(Refusal, match="没有贴出通知"):
         hall.does("open_session", again)
     hall.does("post_notice", at(70), posted_at=at(70), where="东门宣传栏")
     for person in hall.people:
         hall.does("sign_in", again, person=person)
-    assert queries.headcount(hall.row, again).words() == "应到 21，在场 21"
+    assert queries.compute_meeting_headcount(hall.row, again).words() == "应到 21，在场 21"
     hall.does("open_session", again)
     hall.does("dispose", again + timedelta(hours=1), order=1, text="装刷卡道闸")
     hall.does("close", again + timedelta(hours=1))
     assert hall.row.state == "held"
     assert hall.row.thread.due is not None  # by when the minutes are wanted
     nothing_found()
-    told = [entry_text.tell("meeting", line)[1] for line in lines_of(hall.row.thread) if line.verb == "broken_off"]
+    told = [
+        entry_text.describe_entry("meeting", line)[1]
+        for line in load_thread_entries(hall.row.thread)
+        if line.verb == "broken_off"
+    ]
     assert told == ["应到 21，在场 13"]
 
 
@@ -68,15 +72,17 @@ def test_a_notice_that_hung_late_is_refused_and_one_for_another_day_hangs_anew()
     with pytest.raises(Refusal, match="将来"):
         hall.does("post_notice", NOW, posted_at=NOW + timedelta(hours=1), where="东门")
     hall.does("post_notice", NOW, posted_at=NOW, where="东门", photo=photo())
-    (notice,) = queries.state(hall.row).notices
+    (notice,) = queries.load_meeting_state(hall.row).notices
     assert Attachment.objects.get(role="notice", audience="public").sha256 == notice.photo
     hall.does("call", NOW, starts_at=START, room="三楼")
-    assert len(queries.state(hall.row).notices) == 1  # another room on the same evening: it still tells the day
+    assert (
+        len(queries.load_meeting_state(hall.row).notices) == 1
+    )  # another room on the same evening: it still tells the day
     hall.does("call", NOW, starts_at=START + timedelta(days=1), room="三楼")
-    assert queries.state(hall.row).notices == ()
-    assert [one.code for one in queries.findings(hall.row, "open", START + timedelta(days=1)) if one.blocks] == [
-        "posted"
-    ]
+    assert queries.load_meeting_state(hall.row).notices == ()
+    assert [
+        one.code for one in queries.list_procedure_violations(hall.row, "open", START + timedelta(days=1)) if one.blocks
+    ] == ["posted"]
     nothing_found()
 
 
@@ -86,8 +92,11 @@ def test_what_comes_after_the_notice_may_be_talked_about_not_voted_on():
     hall.does("send_material", START - timedelta(days=1), order=2, text="昨天才写好")
     hall.come(*hall.people)
     hall.does("open_session", at(0))
-    assert queries.findings(hall.row, "vote", at(1), 1) == []
-    assert [one.code for one in queries.findings(hall.row, "vote", at(1), 2)] == ["unannounced", "material"]
+    assert queries.list_procedure_violations(hall.row, "vote", at(1), 1) == []
+    assert [one.code for one in queries.list_procedure_violations(hall.row, "vote", at(1), 2)] == [
+        "unannounced",
+        "material",
+    ]
 
 
 def test_material_that_was_in_their_hands_on_paper_counts_from_that_day():
@@ -97,7 +106,7 @@ def test_material_that_was_in_their_hands_on_paper_counts_from_that_day():
     hall.does("send_material", late, order=2, text="上个月就发过", handed_at=NOW)
     hall.come(*hall.people)
     hall.does("open_session", at(0))
-    assert [one.code for one in queries.findings(hall.row, "vote", at(1), 2)] == ["unannounced"]
+    assert [one.code for one in queries.list_procedure_violations(hall.row, "vote", at(1), 2)] == ["unannounced"]
     with pytest.raises(Refusal, match="将来"):
         hall.does("send_material", at(2), order=2, text="明天才发", handed_at=at(60))
 
@@ -112,10 +121,10 @@ def test_people_leave_and_come_back_stand_aside_and_are_there_once():
     hall.does("open_session", at(0))
     hall.does("sign_out", at(10), seat=hall.seats[first])
     assert hall.does("sign_in", at(20), person=first).uuid == hall.seats[first]  # her card again: she is back
-    held = queries.state(hall.row)
-    assert [queries.headcount(held, at(minute)).present for minute in (5, 15, 25)] == [3, 2, 3]
+    held = queries.load_meeting_state(hall.row)
+    assert [queries.compute_meeting_headcount(held, at(minute)).present for minute in (5, 15, 25)] == [3, 2, 3]
     hall.does("stand_aside", at(26), seat=hall.seats[first], order=1)
-    assert queries.headcount(hall.row, at(27), 1).words() == "应到 3，在场 3，其中回避 1"
+    assert queries.compute_meeting_headcount(hall.row, at(27), 1).words() == "应到 3，在场 3，其中回避 1"
     act = uuid4()
     for _sent in range(2):
         guest = hall.does("sign_in", at(30), name="路过的人", capacity="guest", at=at(3), act=act)
@@ -132,7 +141,7 @@ def test_a_device_that_was_cut_off_brings_its_people_after_the_end():
     hall.does("close", at(60))
     late = hall.does("sign_in", at(90), person=hall.people[2], at=at(5))
     hall.does("sign_out", at(90), seat=late.uuid, at=at(30))
-    assert queries.headcount(hall.row, at(20)).present == 3
+    assert queries.compute_meeting_headcount(hall.row, at(20)).present == 3
     with pytest.raises(Refusal, match="已经开完了"):
         hall.does("sign_in", at(95), name="后来的人")
     hall.does("post_minutes", at(100), text="到会三人。")
@@ -147,7 +156,7 @@ def test_one_vote_for_each_door_and_one_person_stands_for_one():
     hall.does("strike_off", NOW, listed=Listed.objects.earliest("pk").uuid)
     hall.does("call", NOW, starts_at=START, room="二楼", entitled=2)
     hall.come(*hall.people)
-    assert queries.headcount(hall.row, at(0)).present == 1  # both live behind one door
+    assert queries.compute_meeting_headcount(hall.row, at(0)).present == 1  # both live behind one door
     with pytest.raises(Refusal, match="不能请人代"):
         hall.does("sign_in", at(0), name="没来的人", proxy=hall.seats[hall.people[0]])
 
@@ -162,14 +171,14 @@ def test_those_with_power_are_asked_by_name_and_everybody_reads_what_they_answer
     hall.does("answer_invitation", NOW, invited=mayor.uuid, answer="comes", words="一定到")
     hall.does("answer_invitation", NOW, invited=mayor.uuid, answer="declines", words="那天在区里开会")
     hall.does("sign_in", START, unit=hall.town.bureau, name="城管科来的人")
-    head, bureau = queries.invitations(hall.row)
+    head, bureau = queries.list_meeting_invitees(hall.row)
     assert (head.title, head.answer, head.words, head.came_at) == (
         "桂花新村居委会 主任 俞主任", "不来", "那天在区里开会", None,
     )  # fmt: skip
     assert (bureau.row, bureau.title, bureau.answer, bureau.came_at) == (roads, "城管科", "", START)
     committee = hall.does("invite", START, unit=hall.town.committee)
     hall.does("sign_in", START, office=hall.town.head)
-    came = {one.row: one.came_at for one in queries.invitations(hall.row)}
+    came = {one.row: one.came_at for one in queries.list_meeting_invitees(hall.row)}
     assert came[mayor] == came[committee] == START, "who holds an office there comes for the unit too"
     assert not Sealed.objects.filter(text="一定到").exists()  # the answer that no longer holds is not kept
     assert "区里" not in "".join(Entry.objects.values_list("payload", flat=True))
@@ -183,9 +192,9 @@ def test_on_another_day_those_who_had_said_yes_are_asked_again():
     hall.does("answer_invitation", NOW, invited=mayor.uuid, answer="comes", words="一定到")
     hall.does("answer_invitation", NOW, invited=roads.uuid, answer="declines")
     hall.does("call", NOW, starts_at=START, room="三楼")
-    assert [one.answer for one in queries.invitations(hall.row)] == ["来", "不来"], "only the room changed"
+    assert [one.answer for one in queries.list_meeting_invitees(hall.row)] == ["来", "不来"], "only the room changed"
     hall.does("call", NOW, starts_at=START + timedelta(days=1), room="三楼")
-    assert [one.answer for one in queries.invitations(hall.row)] == ["", "不来"]
+    assert [one.answer for one in queries.list_meeting_invitees(hall.row)] == ["", "不来"]
     nothing_found()
 
 
@@ -243,7 +252,7 @@ def test_verify_finds_what_was_changed_behind_the_register(tamper):
     hall.does("object_to_minutes", at(60), seat=hall.seats[hall.people[0]], text="不对")
     nothing_found()
     tamper()
-    assert {finding.where for finding in checks.findings()} == {hall.number}
+    assert {finding.where for finding in checks.run_integrity_checks()} == {hall.number}
 
 
 def test_a_person_is_forgotten_and_names_go_after_their_years():
@@ -251,14 +260,14 @@ def test_a_person_is_forgotten_and_names_go_after_their_years():
     held(hall)
     hall.does("post_minutes", at(50), text="甲")
     hall.does("object_to_minutes", at(60), seat=hall.seats[hall.people[0]], text="我没有这样说")
-    part = personal_data.find("meetings")
+    part = personal_data.find_personal_data_store("meetings")
     assert {row.text for row in part.lines(hall.people[0])} >= {"我没有这样说"}
     part.erase(hall.people[0], SYSTEM, at(90))
     assert list(part.lines(hall.people[0])) == []
     nothing_found()
-    kept = retention.find("meetings.names")
+    kept = retention.find_retention_category("meetings.names")
     years = START + timedelta(days=kept.days + 1)
-    while retention.step(kept, now=years):
+    while retention.delete_expired_batch(kept, now=years):
         pass
     assert set(Attendance.objects.values_list("name", flat=True)) == {"（已删除）"}
     assert set(Listed.objects.values_list("name", flat=True)) == {"（已删除）"}
@@ -266,18 +275,18 @@ def test_a_person_is_forgotten_and_names_go_after_their_years():
 
 
 def test_the_usual_procedures_stand_in_the_table_with_their_sources():
-    found = {one.code: one for one in queries.procedures(NOW.date())}
+    found = {one.code: one for one in queries.list_procedures_in_force(NOW.date())}
     assert found["council"].source("quorum").startswith("?")
     assert found["council"].source("majority") == "local"
     for course in (one for one in found.values() if one.steps):
         assert set(course.steps) <= set(found)
         with pytest.raises(Refusal, match="要开几次会"):
-            queries.procedure_on(course.code, NOW.date())
+            queries.get_procedure_in_force(course.code, NOW.date())
     row = ProcedureVersion.objects.get(code="council")
     row.ends_on = NOW.date() - timedelta(days=1)
     row.save()
     with pytest.raises(Refusal, match="没有这个议事规程"):
-        queries.procedure_on("council", NOW.date())
+        queries.get_procedure_in_force("council", NOW.date())
 
 
 def test_only_who_may_convene_calls_it():

@@ -11,7 +11,7 @@ from mulin.core.meetings.models import Listed
 from mulin.core.notifications import following, watching
 from mulin.core.notifications.models import Notification
 from mulin.core.people.actions.merging import merge_people
-from mulin.core.people.erasing import forget
+from mulin.core.people.erasing import erase_person
 from mulin.core.records import checks, owed
 from tests.apps.culture.classes import at, room
 from tests.browsers import signed_in
@@ -29,14 +29,14 @@ def world(db):
 @pytest.fixture
 def how(world):
     acting = {"by": SYSTEM, "now": at(0, 9)}
-    acting["number"] = actions.open_meeting(title="停车", place=world.gh, kind="talk", **acting).thread.number
-    actions.add_item(title="划车位", **acting)
-    actions.call(starts_at=at(9, 14), room="活动室", **acting)
+    acting["number"] = actions.create_meeting(title="停车", place=world.gh, kind="talk", **acting).thread.number
+    actions.add_agenda_item(title="划车位", **acting)
+    actions.call_meeting(starts_at=at(9, 14), room="活动室", **acting)
     return acting
 
 
 def enlist(how, *people):
-    return actions.enlist(lines=[actions.Entitled("resident", person) for person in people], **how)
+    return actions.add_to_roll(lines=[actions.NewRollLine("resident", person) for person in people], **how)
 
 
 def test_somebody_unregistered_is_a_guest_who_hears_of_another_room(world, how):
@@ -48,17 +48,17 @@ def test_somebody_unregistered_is_a_guest_who_hears_of_another_room(world, how):
     assert [(one.name, one.guest) for one in (ma, namesake)] == [("马兰", True), ("王桂芳", True)]
     assert resident == world.wang
     assert "在活动室开" in ring(ma, at(0, 10))[0]
-    actions.call(starts_at=at(9, 14), room="食堂", **how)
+    actions.call_meeting(starts_at=at(9, 14), room="食堂", **how)
     assert "在食堂开" in ring(ma, at(0, 11))[0]
-    assert len(owed.waiting(world.worker, now=at(0, 11), only="notifications.unreachable")) == 1
-    assert list(checks.findings()) == []
+    assert len(owed.list_open_tasks(world.worker, now=at(0, 11), only="notifications.unreachable")) == 1
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_whoever_leaves_the_list_is_not_called_or_hears_that_she_need_not_come(world, how):
     lines = enlist(how, world.wang, world.li)
     ring(world.wang, at(0, 9))
     for line in lines:
-        actions.strike_off(listed=line.uuid, **how)
+        actions.remove_from_roll(listed=line.uuid, **how)
     assert [waiting_for(one, at(1, 9)) for one in (world.wang, world.li)] == [[OFF], []]
     assert waiting_for(world.wang, at(9, 14)) == []
     enlist(how, world.wang, world.li)
@@ -68,8 +68,8 @@ def test_whoever_leaves_the_list_is_not_called_or_hears_that_she_need_not_come(w
 
 def test_somebody_who_said_that_she_comes_keeps_her_call(world, how):
     (line,) = enlist(how, world.wang)
-    following.follow(thread=line.meeting.thread, person=world.wang, comes=True, by=world.worker, now=at(0, 9))
-    actions.strike_off(listed=line.uuid, **how)
+    following.follow_thread(thread=line.meeting.thread, person=world.wang, comes=True, by=world.worker, now=at(0, 9))
+    actions.remove_from_roll(listed=line.uuid, **how)
     assert [text[-4:] for text in waiting_for(world.wang, at(1, 9))] == ["请您来。"]
 
 
@@ -77,13 +77,13 @@ def test_taking_her_second_record_off_the_list_does_not_send_her_away(world, how
     _kept, second = enlist(how, world.wang, world.li)
     for person in (world.wang, world.li):
         ring(person, at(0, 9))
-    actions.strike_off(listed=second.uuid, **how)
+    actions.remove_from_roll(listed=second.uuid, **how)
     merge_people(keep=world.wang, other=world.li, by=SYSTEM, now=at(0, 10))
     assert waiting_for(world.wang, at(0, 11)) == []
 
 
 def enlist_name(how, name="马兰"):
-    return actions.enlist(lines=[actions.Entitled("resident", name=name)], **how)[0]
+    return actions.add_to_roll(lines=[actions.NewRollLine("resident", name=name)], **how)[0]
 
 
 def test_a_bare_name_is_a_task_for_the_call_and_for_each_change(world, how):
@@ -93,19 +93,19 @@ def test_a_bare_name_is_a_task_for_the_call_and_for_each_change(world, how):
     assert worker.post(f"/desk/told/{number}/", {"outcome": "told"}).status_code == 302
     enlist(how, world.wang)
     assert [name for name, _words in read_call_list(world.worker, at(0, 10))] == ["王桂芳"]
-    actions.call(starts_at=at(9, 14), room="食堂", **how)
+    actions.call_meeting(starts_at=at(9, 14), room="食堂", **how)
     assert "在食堂开" in dict(read_call_list(world.worker, at(0, 10)))["马兰"]
-    assert len(owed.waiting(world.worker, now=at(0, 10), only="notifications.unreachable")) == 1
-    actions.cancel(reason="停电", **how)
+    assert len(owed.list_open_tasks(world.worker, now=at(0, 10), only="notifications.unreachable")) == 1
+    actions.cancel_meeting(reason="停电", **how)
     assert "停电" in dict(read_call_list(world.worker, at(0, 10)))["马兰"]
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_bare_name_that_is_struck_off_is_named_only_if_she_was_called(world, how):
     called = enlist_name(how)
     ring_everybody(at(0, 9))
     for line in (called, enlist_name(how, "周青")):
-        actions.strike_off(listed=line.uuid, **how)
+        actions.remove_from_roll(listed=line.uuid, **how)
     assert read_call_list(world.worker, at(0, 10)) == [
         ("已移出名单的人", "开会通知有误：请转告马兰，“停车”的名单上没有这一位了，不用专门来。")
     ]
@@ -115,19 +115,19 @@ def test_a_bare_name_that_is_struck_off_is_named_only_if_she_was_called(world, h
 
 def test_an_erased_line_is_told_nothing(world, how):
     enlist(how, world.wang)
-    forget(person=world.wang, by=SYSTEM, now=at(0, 9))
-    actions.call(starts_at=at(9, 14), room="食堂", **how)
+    erase_person(person=world.wang, by=SYSTEM, now=at(0, 9))
+    actions.call_meeting(starts_at=at(9, 14), room="食堂", **how)
     assert not Notification.objects.exists()
 
 
 def test_a_bare_name_is_warned_of_a_closed_room(world, how):
     hall = room("议事厅", None)
-    actions.call(starts_at=at(9, 14), room="议事厅", **how)
+    actions.call_meeting(starts_at=at(9, 14), room="议事厅", **how)
     enlist_name(how)
     ring_everybody(at(0, 9))
     close_facility(facility=hall, by=SYSTEM, now=at(0, 10))
     for _tick in range(2):
-        watching.check(now=at(0, 10))
+        watching.check_arrangements(now=at(0, 10))
     warning = "“停车”原定的议事厅停用了。请先别去，社区定好地方再通知您。"
     assert read_call_list(world.worker, at(0, 10)) == [("马兰", warning)]
     assert Notification.objects.filter(text=warning).count() == 1

@@ -2,18 +2,18 @@ from dataclasses import replace
 
 import pytest
 
-from mulin.core.meetings.rules import Count, Share, Tally, passed
+from mulin.core.meetings.rules import ChannelCount, MotionTally, Share, compute_motion_verdict
 from mulin.core.meetings.rules.usual import SHIPPED
 from mulin.core.refusals import Refusal
 from tests.core.meetings.procedures import COUNCIL
 
 
 def hands(yes, no=0, abstain=0, **more):
-    return Count("hand", yes, no, abstain, **more)
+    return ChannelCount("hand", yes, no, abstain, **more)
 
 
 def of(present, *counts, entitled=21):
-    return Tally(entitled, present, counts)
+    return MotionTally(entitled, present, counts)
 
 
 @pytest.mark.parametrize(
@@ -26,7 +26,7 @@ def of(present, *counts, entitled=21):
     ],
 )  # fmt: skip
 def test_half_and_half_plus_one_by_what_it_is_counted_of(base, votes, ok, needed):
-    verdict = passed(replace(COUNCIL, base=base), of(14, hands(*votes)))
+    verdict = compute_motion_verdict(replace(COUNCIL, base=base), of(14, hands(*votes)))
     assert (verdict.ok, verdict.needed) == (ok, needed)
     assert ("没有通过" in verdict.words) is not ok
     assert str(needed) in verdict.words
@@ -34,57 +34,59 @@ def test_half_and_half_plus_one_by_what_it_is_counted_of(base, votes, ok, needed
 
 def test_two_thirds_over_two_channels():
     procedure = replace(COUNCIL, majority=Share(2, 3))
-    assert passed(procedure, of(15, hands(6, 3), Count("paper", 4, 1, 1, issued=6))).ok
-    assert not passed(procedure, of(15, hands(6, 3), Count("paper", 3, 1, 1, 1, issued=6))).ok
+    assert compute_motion_verdict(procedure, of(15, hands(6, 3), ChannelCount("paper", 4, 1, 1, issued=6))).ok
+    assert not compute_motion_verdict(procedure, of(15, hands(6, 3), ChannelCount("paper", 3, 1, 1, 1, issued=6))).ok
 
 
 @pytest.mark.parametrize(
     ("tally", "words"),
     [
         (of(14, hands(15)), "一共 15 票，多于在场有表决权的 14 人"),
-        (of(14, hands(10), Count("paper", 5, 0, 0)), "一共 15 票"),
-        (of(14, Count("paper", 9, 1, 1, 1, issued=11)), "收回 12 张，只发出 11 张"),
-        (of(14, Count("paper", 9, 1, 1, issued=15)), "发出 15 张"),
+        (of(14, hands(10), ChannelCount("paper", 5, 0, 0)), "一共 15 票"),
+        (of(14, ChannelCount("paper", 9, 1, 1, 1, issued=11)), "收回 12 张，只发出 11 张"),
+        (of(14, ChannelCount("paper", 9, 1, 1, issued=15)), "发出 15 张"),
         (of(14, hands(-1)), "小于 0"),
         (of(14, hands(1), hands(2)), "两次"),
-        (of(14, Count("secret", 1, 0, 0)), "没有这种表决方式"),
+        (of(14, ChannelCount("secret", 1, 0, 0)), "没有这种表决方式"),
         (of(14), "还没有填票数"),
     ],
 )
 def test_counts_that_cannot_be_are_refused_with_the_figures(tally, words):
     with pytest.raises(Refusal, match=words):
-        passed(COUNCIL, tally)
+        compute_motion_verdict(COUNCIL, tally)
 
 
 def test_a_talk_does_not_vote():
     with pytest.raises(Refusal, match="不表决"):
-        passed(replace(COUNCIL, majority=None), of(14, hands(14)))
+        compute_motion_verdict(replace(COUNCIL, majority=None), of(14, hands(14)))
 
 
 @pytest.mark.parametrize(
     ("base", "counted_of", "needed"), [("present", 14, 8), ("entitled", 21, 11), ("cast", 9, 5), ("returned", 11, 6)]
 )
 def test_invalid_votes_are_returned_but_not_cast(base, counted_of, needed):
-    verdict = passed(replace(COUNCIL, base=base), of(14, hands(3, 1, 1), Count("paper", 2, 1, 1, invalid=2)))
+    verdict = compute_motion_verdict(
+        replace(COUNCIL, base=base), of(14, hands(3, 1, 1), ChannelCount("paper", 2, 1, 1, invalid=2))
+    )
     assert (verdict.of, verdict.needed, verdict.ok) == (counted_of, needed, base == "cast")
     assert f"赞成 5，反对 2，弃权 2；至少要 {needed} 票赞成" in verdict.words
 
 
 def test_as_many_sheets_as_people_may_go_out_and_come_back():
-    assert passed(COUNCIL, of(14, hands(0), Count("paper", 8, 3, 2, 1, issued=14))).ok
+    assert compute_motion_verdict(COUNCIL, of(14, hands(0), ChannelCount("paper", 8, 3, 2, 1, issued=14))).ok
     with pytest.raises(Refusal, match="发出 15 张，多于在场有表决权的 14 人"):
-        passed(COUNCIL, of(14, hands(0), Count("paper", 8, 0, 0, issued=15)))
+        compute_motion_verdict(COUNCIL, of(14, hands(0), ChannelCount("paper", 8, 0, 0, issued=15)))
 
 
 @pytest.mark.parametrize("name", ["yes", "no", "abstain", "invalid", "issued"])
 def test_no_figure_of_a_count_is_negative(name):
     with pytest.raises(Refusal, match="小于 0"):
-        passed(COUNCIL, of(14, replace(hands(0), **{name: -1})))
+        compute_motion_verdict(COUNCIL, of(14, replace(hands(0), **{name: -1})))
 
 
 def owners(*counts, code="owners"):
     """Twelve owners hold 900 square metres, and all are there."""
-    return passed(SHIPPED[code], Tally(12, 12, counts, 900_00))
+    return compute_motion_verdict(SHIPPED[code], MotionTally(12, 12, counts, 900_00))
 
 
 @pytest.mark.parametrize(
@@ -110,7 +112,9 @@ def test_owners_need_two_thirds_taking_part_and_the_majority_by_head_and_by_area
 
 def test_the_areas_of_all_channels_are_added_and_said():
     by_hand = hands(3, 1, area=250_50, area_yes=200_25)
-    enough, short = (owners(by_hand, Count("paper", 2, 2, 0, area=area, area_yes=100_00)) for area in (349_50, 349_48))
+    enough, short = (
+        owners(by_hand, ChannelCount("paper", 2, 2, 0, area=area, area_yes=100_00)) for area in (349_50, 349_48)
+    )
     assert enough.words.endswith("；参与的面积 600 平方米，赞成 300.25，至少要 300.01，通过。")
     assert short.words.endswith("至少要 300；参与的不够，至少要 8 人、600 平方米，没有通过。")
 

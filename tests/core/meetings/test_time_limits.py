@@ -7,17 +7,28 @@ import pytest
 
 from mulin.core.meetings import projection
 from mulin.core.meetings.actions import reckoning
-from mulin.core.meetings.queries.preparing import earliest
-from mulin.core.meetings.rules import Broken, Item, Listed, Notice, Phase, Seat, days_short, notice_words, step, why
-from mulin.core.meetings.rules.asking import in_session
-from mulin.core.records.writing import Line
+from mulin.core.meetings.queries.preparing import compute_earliest_meeting_day
+from mulin.core.meetings.rules import (
+    AdjournedSitting,
+    AgendaItemState,
+    MeetingPhase,
+    PostedNotice,
+    RollLineState,
+    Seat,
+    apply_meeting_entry,
+    count_notice_days_late,
+    describe_short_notice_period,
+    list_action_violations,
+)
+from mulin.core.meetings.rules.asking import is_in_session
+from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 from tests.core.meetings.procedures import COUNCIL, START, left, meeting, minutes
 
 SECOND, YEAR = timedelta(seconds=1), timedelta(days=366)
-NOTICED = meeting(phase=Phase.NOTICED, opened_at=None)
+NOTICED = meeting(phase=MeetingPhase.NOTICED, opened_at=None)
 CALLED = replace(NOTICED, seats={}, notices=())
-HELD = meeting(phase=Phase.HELD, closed_at=minutes(60))
+HELD = meeting(phase=MeetingPhase.HELD, closed_at=minutes(60))
 AFTER_MIDNIGHT = datetime(2026, 11, 23, 16, 0, tzinfo=UTC)  # the first moment of 24 November on the wall
 
 
@@ -27,7 +38,7 @@ def wall(text):
 
 def do(state, verb, written=START, **fact):
     payload = {name: one.isoformat() if isinstance(one, date) else one for name, one in fact.items()}
-    return step(state, Line(verb, "login:x", "", written, payload))
+    return apply_meeting_entry(state, EntryData(verb, "login:x", "", written, payload))
 
 
 def call(state=CALLED, starts_at=START, **more):
@@ -51,7 +62,7 @@ def sign_in(state, came_at, written=None, seat="new", **more):
 
 
 def codes(procedure, state, act, at=START, item=None):
-    return [(one.code, one.blocks) for one in why(procedure, state, act, at, item)]
+    return [(one.code, one.blocks) for one in list_action_violations(procedure, state, act, at, item)]
 
 
 @pytest.mark.parametrize(
@@ -73,7 +84,7 @@ def test_a_call_keeps_the_figures_that_quorum_and_majority_are_counted_of():
 
 
 def test_another_hour_needs_a_new_notice_and_another_room_does_not():
-    posted = replace(CALLED, notices=NOTICED.notices, items={1: Item("路灯", unannounced=True)})
+    posted = replace(CALLED, notices=NOTICED.notices, items={1: AgendaItemState("路灯", unannounced=True)})
     same, moved = call(posted, room="三楼"), call(posted, START + SECOND)
     assert (same.notices, same.items[1].unannounced) == (NOTICED.notices, True)
     assert (moved.notices, moved.items[1].unannounced) == ((), False)
@@ -81,9 +92,13 @@ def test_another_hour_needs_a_new_notice_and_another_room_does_not():
 
 def test_notice_days_are_whole_days_of_the_wall():
     late, last = wall("11-22T00:00"), wall("11-21T23:59:59")
-    assert [days_short(COUNCIL, AFTER_MIDNIGHT, at) for at in (wall("11-01T00:00"), last, late)] == [0, 0, 1]
-    assert notice_words(COUNCIL, START, late) == "通知少 1 天：要提前 3 天，最早 11月25日 可以开。"
-    assert post(CALLED, last).notices == (Notice(last, "东门"),)
+    assert [count_notice_days_late(COUNCIL, AFTER_MIDNIGHT, at) for at in (wall("11-01T00:00"), last, late)] == [
+        0,
+        0,
+        1,
+    ]
+    assert describe_short_notice_period(COUNCIL, START, late) == "通知少 1 天：要提前 3 天，最早 11月25日 可以开。"
+    assert post(CALLED, last).notices == (PostedNotice(last, "东门"),)
     with pytest.raises(Refusal, match="通知少 1 天"):
         post(CALLED, late)
 
@@ -110,7 +125,7 @@ def test_short_notice_still_comes_before_the_meeting():
 
 @pytest.mark.parametrize(("sent", "late"), [(wall("11-22T23:59:59"), False), (wall("11-23T00:00"), True), (None, True)])
 def test_material_is_in_time_until_the_end_of_its_last_day(sent, late):
-    facts = {"material_by": date(2026, 11, 22), "items": {1: Item("路灯", material_at=sent)}}
+    facts = {"material_by": date(2026, 11, 22), "items": {1: AgendaItemState("路灯", material_at=sent)}}
     expected = [("material", True)] if late else []
     assert codes(COUNCIL, meeting(**facts), "vote", item=1) == expected
     assert codes(replace(COUNCIL, material_first=True), replace(NOTICED, **facts), "open") == expected
@@ -144,7 +159,7 @@ def test_the_party_organisation_discussed_it_today_at_the_latest():
     ("party_on", "mandate_until", "blocked"), [(24, 24, False), (25, 24, True), (24, 23, True), (23, 25, False)]
 )
 def test_a_mandate_and_the_partys_discussion_hold_on_the_day_of_the_meeting(party_on, mandate_until, blocked):
-    item = Item("议题", party_on=date(2026, 11, party_on), mandate_until=date(2026, 11, mandate_until))
+    item = AgendaItemState("议题", party_on=date(2026, 11, party_on), mandate_until=date(2026, 11, mandate_until))
     delegates, held = replace(COUNCIL, powers="delegated"), meeting(items={1: item})
     expected = [("powers", True)] if blocked else []
     assert codes(delegates, held, "vote", item=1) == expected
@@ -167,15 +182,15 @@ def test_a_sign_in_that_arrives_after_the_end_lies_between_the_doors_and_the_end
         with pytest.raises(Refusal, match="已经开完了"):
             sign_in(HELD, accepted + beyond, minutes(90))
     with pytest.raises(Refusal, match="已经开完了"):
-        sign_in(replace(HELD, phase=Phase.MINUTES), START, minutes(90))
+        sign_in(replace(HELD, phase=MeetingPhase.MINUTES), START, minutes(90))
 
 
 def test_a_meeting_sits_from_its_opening_to_its_end():
     moments = (START - SECOND, START, minutes(60), minutes(60) + SECOND)
-    assert [in_session(meeting(), at) for at in moments] == [False, True, True, True]
-    assert [in_session(HELD, at, late=True) for at in moments] == [False, True, True, False]
-    assert (in_session(HELD, START), in_session(NOTICED, START)) == (False, False)
-    settled = meeting(items={1: Item("路灯", disposition="换")})
+    assert [is_in_session(meeting(), at) for at in moments] == [False, True, True, True]
+    assert [is_in_session(HELD, at, late=True) for at in moments] == [False, True, True, False]
+    assert (is_in_session(HELD, START), is_in_session(NOTICED, START)) == (False, False)
+    settled = meeting(items={1: AgendaItemState("路灯", disposition="换")})
     for state, act, item in ((meeting(), "vote", 1), (settled, "close", None)):
         assert [codes(COUNCIL, state, act, at, item) for at in moments[:2]] == [[("phase", True)], []]
 
@@ -224,9 +239,9 @@ def test_a_sitting_breaks_off_only_once_it_has_begun_and_too_few_are_there():
     ):
         with pytest.raises(Refusal, match=words):
             break_off(state, at, present)
-    assert break_off(meeting(13), START, 13).phase is Phase.INQUORATE
+    assert break_off(meeting(13), START, 13).phase is MeetingPhase.INQUORATE
     broken = break_off(thin, minutes(40), 13)
-    assert broken.broken == (Broken(sitting=1, at=minutes(40), entitled=21, present=13, begun_at=START),)
+    assert broken.broken == (AdjournedSitting(sitting=1, at=minutes(40), entitled=21, present=13, begun_at=START),)
     assert [broken.seats[name].left_at for name in ("s0", "s1")] == [minutes(30), minutes(40)]
 
 
@@ -242,12 +257,12 @@ def test_nobody_of_a_broken_sitting_counts_in_the_next():
 
 
 def test_a_sitting_that_breaks_off_began_at_its_opening_or_else_at_the_hour_called():
-    late, unopened = meeting(13, opened_at=minutes(10)), meeting(13, phase=Phase.NOTICED, opened_at=None)
+    late, unopened = meeting(13, opened_at=minutes(10)), meeting(13, phase=MeetingPhase.NOTICED, opened_at=None)
     assert [break_off(state, minutes(30), 13).broken[0].begun_at for state in (late, unopened)] == [minutes(10), START]
 
 
 def test_a_line_of_the_list_is_one_seat_in_each_sitting():
-    state = meeting(0, roll={"r1": Listed("member"), "r2": Listed("member")})
+    state = meeting(0, roll={"r1": RollLineState("member"), "r2": RollLineState("member")})
     state = sign_in(sign_in(state, START, seat="a", listed="r1"), START, seat="b", listed="r2")
     for line, words in (("r1", "已经签到了"), ("r3", "没有这一位")):
         with pytest.raises(Refusal, match=words):
@@ -276,20 +291,23 @@ def test_one_person_stands_for_as_many_as_the_procedure_allows():
 
 def test_minutes_are_late_from_the_day_after_their_last():
     held = do(meeting(items={}), "closed", summary="", minutes_by=date(2026, 12, 1))
-    assert why(COUNCIL, held, "post_minutes", wall("12-01T23:59:59")) == []
-    (late,) = why(COUNCIL, held, "post_minutes", wall("12-02T00:00"))
+    assert list_action_violations(COUNCIL, held, "post_minutes", wall("12-01T23:59:59")) == []
+    (late,) = list_action_violations(COUNCIL, held, "post_minutes", wall("12-02T00:00"))
     assert late.words == "纪要晚了 1 天：应当在 2026-12-01 以前公布。"
-    assert projection._due(held) == wall("12-02T00:00")
+    assert projection._get_meeting_deadline(held) == wall("12-02T00:00")
 
 
 def test_days_are_reckoned_from_the_day_on_the_wall():
     procedure = replace(COUNCIL, material_days=2, summary_days=7, posting_days=15)
-    assert reckoning.material_by(procedure, AFTER_MIDNIGHT) == "2026-11-22"
-    assert reckoning.minutes_by(procedure, AFTER_MIDNIGHT) == "2026-12-01"
-    assert reckoning.posted_until(procedure, AFTER_MIDNIGHT) == date(2026, 12, 9)
-    assert (reckoning.material_by(COUNCIL, START), reckoning.minutes_by(COUNCIL, START)) == ("", "")
-    assert earliest(COUNCIL, now=AFTER_MIDNIGHT) == date(2026, 11, 27)
-    assert earliest(replace(COUNCIL, notice_days=0), now=START) is None
+    assert reckoning.compute_material_deadline(procedure, AFTER_MIDNIGHT) == "2026-11-22"
+    assert reckoning.compute_minutes_deadline(procedure, AFTER_MIDNIGHT) == "2026-12-01"
+    assert reckoning.compute_posting_period_end(procedure, AFTER_MIDNIGHT) == date(2026, 12, 9)
+    assert (
+        reckoning.compute_material_deadline(COUNCIL, START),
+        reckoning.compute_minutes_deadline(COUNCIL, START),
+    ) == ("", "")
+    assert compute_earliest_meeting_day(COUNCIL, now=AFTER_MIDNIGHT) == date(2026, 11, 27)
+    assert compute_earliest_meeting_day(replace(COUNCIL, notice_days=0), now=START) is None
 
 
 @pytest.mark.parametrize(
@@ -299,8 +317,8 @@ def test_days_are_reckoned_from_the_day_on_the_wall():
         ({"urgent": "围墙要倒"}, 24),
         ({"material_by": date(2026, 11, 22)}, 21),
         ({"material_by": date(2026, 11, 14)}, 14),
-        ({"material_by": date(2026, 11, 14), "items": {1: Item("通报", purpose="inform")}}, 21),
+        ({"material_by": date(2026, 11, 14), "items": {1: AgendaItemState("通报", purpose="inform")}}, 21),
     ],
 )
 def test_the_reminder_to_prepare_names_the_earlier_of_notice_and_material(facts, day):
-    assert projection._prepare_by(replace(CALLED, **facts)) == date(2026, 11, day)
+    assert projection._compute_preparation_deadline(replace(CALLED, **facts)) == date(2026, 11, day)

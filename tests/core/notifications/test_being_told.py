@@ -18,9 +18,9 @@ from mulin.core.gate import Viewer
 from mulin.core.jobs import running
 from mulin.core.jobs.models import Job
 from mulin.core.notifications import actions, delivery, queries, rules
-from mulin.core.notifications.models import Notification, Pace, Way, Wish
-from mulin.core.people.actions.moving import mark_left, stay
-from mulin.core.records.days import ZONE, local_day
+from mulin.core.notifications.models import Channel, Notification, Pace, Wish
+from mulin.core.people.actions.moving import record_departure, undo_departure
+from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
 from tests.world import NOON, World, build
@@ -45,7 +45,7 @@ def said(world: World, speaker: Speaker, now: datetime = NOON) -> str:
     slip = intake.record(by=world.worker, now=now, words=WORDS, channel="counter", place=world.door, speaker=speaker)
     number = slip.voice.thread.number
     matters.open_matter(number=number, ask=world.property, by=world.worker, now=now, **FACTS)
-    answering.promise(number=number, what="换灯", due=local_day(now) + timedelta(days=2), by=world.unit, now=now)
+    answering.promise(number=number, what="换灯", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now)
     return number
 
 
@@ -55,8 +55,8 @@ def at(hour: int, minute: int = 0, day: int = 2) -> datetime:
 
 def work(now: datetime) -> None:
     """One minute of the worker: the job is asked for if it is time, and run."""
-    delivery.ask_when_ready(now)
-    running.run_one(lambda: now)
+    delivery.schedule_delivery_if_due(now)
+    running.run_next_job(lambda: now)
 
 
 def test_a_step_is_told_with_what_was_written_to_it(world: World) -> None:
@@ -87,26 +87,26 @@ def test_a_step_is_told_with_what_was_written_to_it(world: World) -> None:
     ],
 )
 def test_when_word_goes_out(moment: datetime, pace: str, goes: datetime) -> None:
-    assert rules.ready(moment, pace) == goes
+    assert rules.compute_send_time(moment, pace) == goes
 
 
 def test_every_step_is_one_line_on_the_list_until_she_is_told(world: World) -> None:
     number = said(world, Speaker(person=world.wang))
     world.wang.refresh_from_db()
-    (line,) = queries.lines(list(queries.waiting(world.worker)))
-    assert (line.number, line.way, line.contact.name) == (number, Way.CALL, world.wang.name)
+    (line,) = queries.build_recipient_rows(list(queries.list_waiting_recipients(world.worker)))
+    assert (line.number, line.way, line.contact.name) == (number, Channel.CALL, world.wang.name)
     assert len(line.texts) == 2  # it became a matter and somebody is asked; then it was promised
     assert all(WORDS not in text.text for text in line.texts)
     assert "承诺" in line.texts[1].text
-    assert not list(queries.waiting(world.stranger))
+    assert not list(queries.list_waiting_recipients(world.stranger))
     with pytest.raises(Http404):
-        actions.told(numbers=[number], reached=True, by=world.stranger, now=NOON)
-    actions.told(numbers=[number], reached=False, by=world.worker, now=NOON)
+        actions.record_contact_attempt(numbers=[number], reached=True, by=world.stranger, now=NOON)
+    actions.record_contact_attempt(numbers=[number], reached=False, by=world.worker, now=NOON)
     assert {row.tries for row in Notification.objects.all()} == {1}
-    actions.told(numbers=[number], reached=True, by=world.worker, now=NOON)
-    assert not list(queries.waiting(world.worker))
+    actions.record_contact_attempt(numbers=[number], reached=True, by=world.worker, now=NOON)
+    assert not list(queries.list_waiting_recipients(world.worker))
     with pytest.raises(Http404):
-        actions.told(numbers=[number], reached=True, by=world.worker, now=NOON)
+        actions.record_contact_attempt(numbers=[number], reached=True, by=world.worker, now=NOON)
 
 
 def test_news_reaches_a_person_once_however_often_she_spoke(world: World) -> None:
@@ -129,13 +129,17 @@ def test_news_reaches_a_person_once_however_often_she_spoke(world: World) -> Non
 def test_who_died_is_told_nothing_and_taken_back_everything_is_there_again(world: World, outbox: Path) -> None:
     number = said(world, Speaker(person=world.wang))
     said(world, Speaker(person=world.li))
-    actions.wish(person=world.wang, way=Way.SMS, address="", pace=Pace.ONCE, by=world.worker, now=NOON)
-    mark_left(person=world.wang, by=world.worker, now=NOON)
+    actions.set_notification_preference(
+        person=world.wang, way=Channel.SMS, address="", pace=Pace.ONCE, by=world.worker, now=NOON
+    )
+    record_departure(person=world.wang, by=world.worker, now=NOON)
     answering.report(number=number, text="明天来装", by=world.unit, now=NOON)
     work(at(13))
     assert not outbox.exists()
-    assert [line.contact.name for line in queries.lines(list(queries.waiting(world.worker)))] == ["李志强"]
-    stay(person=world.wang, by=world.worker, now=at(13))
+    assert [
+        line.contact.name for line in queries.build_recipient_rows(list(queries.list_waiting_recipients(world.worker)))
+    ] == ["李志强"]
+    undo_departure(person=world.wang, by=world.worker, now=at(13))
     work(at(14))
     assert "明天来装" in "".join(file.read_text() for file in outbox.iterdir())
 
@@ -146,99 +150,107 @@ def test_who_has_no_telephone_is_told_at_her_door_and_who_left_nothing_by_her_sl
     said(world, Speaker(person=world.li))
     said(world, Speaker(name="过路人"))
     by_phone = said(world, Speaker(name="过路人", phone="00000001234"))
-    ways = {row["first"]: row["way"] for row in queries.waiting(world.worker)}
-    assert sorted(ways.values()) == [Way.CALL, Way.VISIT]
-    assert ways[by_phone] == Way.CALL
+    ways = {row["first"]: row["way"] for row in queries.list_waiting_recipients(world.worker)}
+    assert sorted(ways.values()) == [Channel.CALL, Channel.VISIT]
+    assert ways[by_phone] == Channel.CALL
 
 
 def test_a_wish_is_followed_and_moves_what_waits(world: World, outbox: Path) -> None:
     said(world, Speaker(person=world.wang))
     me = Viewer(ref="login:x", person=str(world.wang.uuid))
-    actions.wish(person=world.wang, way=Way.SMS, address="", pace=Pace.DAY, by=me, now=NOON)
-    assert not list(queries.waiting(world.worker))
-    assert set(Notification.objects.values_list("way", "ready_at")) == {(Way.SMS, at(18))}
-    actions.wish(person=world.wang, way=Way.NONE, address="", pace=Pace.ONCE, by=world.worker, now=NOON)
+    actions.set_notification_preference(person=world.wang, way=Channel.SMS, address="", pace=Pace.DAY, by=me, now=NOON)
+    assert not list(queries.list_waiting_recipients(world.worker))
+    assert set(Notification.objects.values_list("way", "ready_at")) == {(Channel.SMS, at(18))}
+    actions.set_notification_preference(
+        person=world.wang, way=Channel.NONE, address="", pace=Pace.ONCE, by=world.worker, now=NOON
+    )
     assert not Notification.objects.filter(done_at=None)
     said(world, Speaker(person=world.wang))
     assert not Notification.objects.filter(done_at=None)
     with pytest.raises(Http404):
-        actions.wish(person=world.wang, way=Way.CALL, address="", pace=Pace.ONCE, by=world.stranger, now=NOON)
+        actions.set_notification_preference(
+            person=world.wang, way=Channel.CALL, address="", pace=Pace.ONCE, by=world.stranger, now=NOON
+        )
 
 
 @pytest.mark.parametrize(
     "asked",
     [
         {"way": "pigeon"},
-        {"way": Way.WECHAT},  # no port is open
-        {"way": Way.CALL, "pace": "hourly"},
+        {"way": Channel.WECHAT},  # no port is open
+        {"way": Channel.CALL, "pace": "hourly"},
     ],
 )
 def test_what_cannot_be_is_refused_in_words(world: World, asked: dict[str, str]) -> None:
     given = {"address": "", "pace": Pace.ONCE, **asked}
     with pytest.raises(Refusal, match="请"):
-        actions.wish(person=world.wang, by=world.worker, now=NOON, **given)
+        actions.set_notification_preference(person=world.wang, by=world.worker, now=NOON, **given)
     assert not Wish.objects.exists()
 
 
 def test_all_that_is_ready_goes_as_one_text_and_only_once(world: World, outbox: Path) -> None:
-    actions.wish(person=world.wang, way=Way.SMS, address="", pace=Pace.ONCE, by=world.worker, now=NOON)
+    actions.set_notification_preference(
+        person=world.wang, way=Channel.SMS, address="", pace=Pace.ONCE, by=world.worker, now=NOON
+    )
     number = said(world, Speaker(person=world.wang), now=at(22))
-    delivery.ask_when_ready(at(23))
+    delivery.schedule_delivery_if_due(at(23))
     assert not Job.objects.exists()  # it is night
     for _minute in range(2):
-        delivery.ask_when_ready(at(8, day=3))
+        delivery.schedule_delivery_if_due(at(8, day=3))
     assert Job.objects.count() == 1
-    assert running.run_one(lambda: at(8, day=3)) is not None
+    assert running.run_next_job(lambda: at(8, day=3)) is not None
     (file,) = outbox.iterdir()
     sent = json.loads(file.read_text(encoding="utf-8"))
     assert sent["to"] == world.wang.phone
     assert sent["text"].count(number) == 2
     assert WORDS not in sent["text"]
     Notification.objects.update(done_at=None, outcome="")  # killed between sending and writing it down
-    delivery.ask_when_ready(at(8, 1, day=3))
-    running.run_one(lambda: at(8, 1, day=3))
+    delivery.schedule_delivery_if_due(at(8, 1, day=3))
+    running.run_next_job(lambda: at(8, 1, day=3))
     assert [one.name for one in outbox.iterdir()] == [file.name]
     assert {row.outcome for row in Notification.objects.all()} == {"sent"}
 
 
 def test_texts_go_out_while_the_clock_runs_on(world: World, outbox: Path) -> None:
-    Wish.objects.create(person=world.wang, way=Way.SMS, set_at=NOON, set_by=world.worker.ref)
+    Wish.objects.create(person=world.wang, way=Channel.SMS, set_at=NOON, set_by=world.worker.ref)
     said(world, Speaker(person=world.wang))
-    delivery.ask_when_ready(NOON)
+    delivery.schedule_delivery_if_due(NOON)
     ticks = count()
-    running.run_one(lambda: NOON + timedelta(microseconds=next(ticks)))
+    running.run_next_job(lambda: NOON + timedelta(microseconds=next(ticks)))
     assert len(list(outbox.iterdir())) == 1
     assert not Notification.objects.filter(done_at=None)
 
 
 def test_what_a_port_cannot_send_a_person_says(world: World, outbox: Path) -> None:
-    actions.wish(person=world.wang, way=Way.SMS, address="", pace=Pace.ONCE, by=world.worker, now=NOON)
+    actions.set_notification_preference(
+        person=world.wang, way=Channel.SMS, address="", pace=Pace.ONCE, by=world.worker, now=NOON
+    )
     said(world, Speaker(person=world.wang))
     outbox.parent.mkdir(parents=True)
     outbox.write_text("a file where the folder should be", encoding="utf-8")
     now = at(12)
-    for tries in range(1, delivery.TRIES + 1):
-        assert not list(queries.waiting(world.worker))
+    for tries in range(1, delivery.MAX_TRIES + 1):
+        assert not list(queries.list_waiting_recipients(world.worker))
         work(now)
-        now = rules.again(now, tries)
-    (line,) = queries.lines(list(queries.waiting(world.worker)))
-    assert line.way == Way.CALL
+        now = rules.compute_retry_time(now, tries)
+    (line,) = queries.build_recipient_rows(list(queries.list_waiting_recipients(world.worker)))
+    assert line.way == Channel.CALL
 
 
 @pytest.mark.parametrize("name", ["flie", "tests.nowhere:Port", "mulin.core.notifications.ports:Misspelt"])
 def test_a_misspelt_port_stops_nobody_and_a_person_says_it(world: World, settings: Any, name: str) -> None:
-    Wish.objects.create(person=world.wang, way=Way.SMS, set_at=NOON, set_by=world.worker.ref)
+    Wish.objects.create(person=world.wang, way=Channel.SMS, set_at=NOON, set_by=world.worker.ref)
     settings.MULIN_SMS = name
     said(world, Speaker(person=world.wang))
-    assert {row.way for row in Notification.objects.all()} == {Way.CALL}
+    assert {row.way for row in Notification.objects.all()} == {Channel.CALL}
     assert signed_in("gh-worker", "worker", world.gh).get(f"/desk/people/{world.wang.uuid}/told/").status_code == 200
 
 
 def test_a_month_old_word_lapses(world: World) -> None:
     said(world, Speaker(person=world.wang))
-    assert actions.lapse(now=NOON + timedelta(days=29)) == 0
-    assert actions.lapse(now=NOON + timedelta(days=31)) == 2
-    assert not list(queries.waiting(world.worker))
+    assert actions.expire_stale_notifications(now=NOON + timedelta(days=29)) == 0
+    assert actions.expire_stale_notifications(now=NOON + timedelta(days=31)) == 2
+    assert not list(queries.list_waiting_recipients(world.worker))
 
 
 def test_the_list_the_number_and_the_doors_on_paper(world: World) -> None:
@@ -265,7 +277,7 @@ def test_she_chooses_herself_or_at_the_counter(world: World) -> None:
     client = signed_in("gh-worker", "worker", world.gh)
     page = f"/desk/people/{world.wang.uuid}/told/"
     assert client.post(page, {"way": "visit", "address": "", "pace": "once"}).status_code == 302
-    assert Wish.objects.get().way == Way.VISIT
+    assert Wish.objects.get().way == Channel.VISIT
     wrong = client.post(page, {"way": "email", "address": "x", "pace": "once"})
     assert wrong.status_code == 422
     assert signed_in("yx-worker", "worker", world.yx).get(page).status_code == 404
@@ -279,4 +291,4 @@ def test_rows_are_settled_with_one_press_or_together(world: World) -> None:
     assert client.post(button, {"back": view})["Location"] == view
     assert "已联系 1 次" in client.get(view).text
     assert client.post(f"/desk/told/?do=told&id={first}&id={second}").status_code == 302
-    assert not list(queries.waiting(world.worker))
+    assert not list(queries.list_waiting_recipients(world.worker))

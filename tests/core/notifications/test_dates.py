@@ -17,8 +17,8 @@ from mulin.apps.nearby.actions import facilities
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions as meetings
 from mulin.core.notifications import actions, direct, following, queries
-from mulin.core.notifications.models import Notification, Pace, Way
-from mulin.core.people.actions.moving import mark_left, stay
+from mulin.core.notifications.models import Channel, Notification, Pace
+from mulin.core.people.actions.moving import record_departure, undo_departure
 from mulin.core.people.models import Person
 from mulin.core.records import owed
 from mulin.core.refusals import Refusal
@@ -62,14 +62,14 @@ class Course:
         return ring(self.world, self.now)
 
 
-def lines(world: World, now: datetime) -> list[queries.Line]:
-    return queries.lines(list(queries.waiting(world.worker)), world.worker, now)
+def lines(world: World, now: datetime) -> list[queries.RecipientRow]:
+    return queries.build_recipient_rows(list(queries.list_waiting_recipients(world.worker)), world.worker, now)
 
 
 def ring(world: World, now: datetime, person: Person | None = None) -> str:
     hers = [line for line in lines(world, now) if line.contact.subject == (person or world.wang).uuid]
     for line in hers:
-        actions.told(numbers=[line.number], reached=True, by=world.worker, now=now)
+        actions.record_contact_attempt(numbers=[line.number], reached=True, by=world.worker, now=now)
     return "".join(line.words for line in hers)
 
 
@@ -113,10 +113,10 @@ def test_a_whole_series_is_named_by_its_first_date(world: World) -> None:
 def test_dates_that_are_over_leave_the_message_and_then_the_list(world: World) -> None:
     course = Course(world, 10, 50)
     course.cancel(1, 2)
-    actions.lapse(now=at(12, day=40))  # older than a month, but the second date is still to come
+    actions.expire_stale_notifications(now=at(12, day=40))  # older than a month, but the second date is still to come
     (line,) = lines(world, at(12, day=40))
     assert line.words == "“剪纸”：4月19日（星期日）下午3点的一场不办了，请不要跑空。停电。"
-    assert (lines(world, at(16, day=50)), actions.lapse(now=at(16, day=50))) == ([], 1)
+    assert (lines(world, at(16, day=50)), actions.expire_stale_notifications(now=at(16, day=50))) == ([], 1)
 
 
 def test_the_news_of_a_place_names_the_date_that_holds_when_it_is_told(world: World) -> None:
@@ -140,12 +140,12 @@ def test_a_change_during_the_call_is_still_to_be_told(world: World, then: tuple[
     course.move(9, 10)
     (line,) = lines(world, course.now)
     course.move(*then)
-    actions.told(numbers=[line.number], reached=True, said=line.said, by=world.worker, now=course.now)
+    actions.record_contact_attempt(numbers=[line.number], reached=True, said=line.said, by=world.worker, now=course.now)
     assert course.hear() == f"“剪纸”：原定{MARCH_10}上午9点的一场，改在{MARCH_10}{rest}，东门。有事。"
 
 
 def test_a_text_that_may_have_arrived_is_put_right(world: World, gateway: type[Recorder]) -> None:  # noqa: F811
-    wishes(world, Way.SMS)
+    wishes(world, Channel.SMS)
     course, gateway.down = Course(world, 10), 1
     course.move(9, 10)
     work(course.now)
@@ -156,11 +156,11 @@ def test_a_text_that_may_have_arrived_is_put_right(world: World, gateway: type[R
 
 
 def test_tomorrow_waits_neither_for_the_digest_nor_for_a_gateway(world: World, gateway: type[Recorder]) -> None:  # noqa: F811
-    wishes(world, Way.SMS, Pace.WEEK)
+    wishes(world, Channel.SMS, Pace.WEEK)
     course, gateway.down = Course(world, 3), 1
     course.move(9, 10, day=3)
     work(at(16))
-    assert [(task.kind.name, task.due.day) for task in owed.waiting(world.worker, now=at(16))][:1] == [
+    assert [(task.kind.name, task.due.day) for task in owed.list_open_tasks(world.worker, now=at(16))][:1] == [
         ("notifications.tell", 2)
     ]
     assert "改在3月3日（星期二）上午9点" in ring(world, at(16))
@@ -168,20 +168,20 @@ def test_tomorrow_waits_neither_for_the_digest_nor_for_a_gateway(world: World, g
 
 def test_who_was_entered_as_gone_hears_what_changed_meanwhile(world: World) -> None:
     course = Course(world, 10)
-    mark_left(person=world.wang, by=world.worker, now=course.how()["now"])
+    record_departure(person=world.wang, by=world.worker, now=course.how()["now"])
     course.move(9, 10)
     assert course.hear() == ""
-    stay(person=world.wang, by=world.worker, now=course.how()["now"])
+    undo_departure(person=world.wang, by=world.worker, now=course.how()["now"])
     assert f"改在{MARCH_10}上午9点" in course.hear()
 
 
 def test_a_meeting_is_called_once_for_its_last_date_and_not_after_it(world: World) -> None:
     how: dict[str, Any] = {"by": world.clerk, "now": at(12)}
-    thread = meetings.open_meeting(kind="talk", title="停车", place=world.gh, **how).thread
-    meetings.call(number=thread.number, starts_at=at(19, day=9), room="一楼", **how)
-    following.follow(thread=thread, person=world.wang, **how)
+    thread = meetings.create_meeting(kind="talk", title="停车", place=world.gh, **how).thread
+    meetings.call_meeting(number=thread.number, starts_at=at(19, day=9), room="一楼", **how)
+    following.follow_thread(thread=thread, person=world.wang, **how)
     for day, room in ((11, "二楼"), (10, "三楼")):
-        meetings.call(number=thread.number, starts_at=at(19, day=day), room=room, **how)
+        meetings.call_meeting(number=thread.number, starts_at=at(19, day=day), room=room, **how)
     assert [line.words for line in lines(world, at(13))] == [
         f"开会通知：{MARCH_10}晚上7点，在三楼开“停车”，请您来。时间或地点改了，能不能来请再回个话。"
     ]
@@ -191,9 +191,9 @@ def test_a_meeting_is_called_once_for_its_last_date_and_not_after_it(world: Worl
 def test_nobody_is_called_to_a_room_that_is_closed(world: World) -> None:
     how: dict[str, Any] = {"by": world.clerk, "now": at(12)}
     facilities.close_facility(facility=facility("礼堂", world.gh, "activity"), by=SYSTEM, now=at(12))
-    number = meetings.open_meeting(kind="talk", title="停车", place=world.gh, **how).thread.number
+    number = meetings.create_meeting(kind="talk", title="停车", place=world.gh, **how).thread.number
     with pytest.raises(Refusal, match="礼堂那一天不能用"):
-        meetings.call(number=number, starts_at=at(19, day=9), room="礼堂", **how)
+        meetings.call_meeting(number=number, starts_at=at(19, day=9), room="礼堂", **how)
 
 
 def test_the_parties_hear_of_a_public_sitting(world: World) -> None:
@@ -204,7 +204,7 @@ def test_the_parties_hear_of_a_public_sitting(world: World) -> None:
     mediation.sit_in_public(number=case.thread.number, **how)
     case.refresh_from_db()
     for day in (9, 10):
-        meetings.call(number=case.meeting.thread.number, starts_at=at(19, day=day), room="二楼", **how)
+        meetings.call_meeting(number=case.meeting.thread.number, starts_at=at(19, day=day), room="二楼", **how)
     assert re.findall("开会通知：(.*?)，", ring(world, at(12), world.li)) == [f"{MARCH_10}晚上7点"]
 
 
@@ -221,19 +221,19 @@ def test_the_end_of_a_pause_does_not_swallow_the_cancelled_visit(world: World) -
 
 def test_who_cannot_be_reached_becomes_a_task(world: World) -> None:
     def tasks() -> set[str]:
-        found = owed.waiting(world.worker, now=at(13))
+        found = owed.list_open_tasks(world.worker, now=at(13))
         return {task.person.replace("-", "") for task in found if task.kind.name == "notifications.unreachable"}
 
     Person.objects.filter(pk=world.li.pk).update(phone="", place=world.gh, place_path=world.gh.path, household=None)
-    drafts = [direct.to_person(one) for one in Person.objects.filter(pk__in=[world.wang.pk, world.li.pk])]
+    drafts = [direct.build_person_addressee(one) for one in Person.objects.filter(pk__in=[world.wang.pk, world.li.pk])]
     for text in ("书到了", "书又到了"):
-        actions.tell(app=direct.APP, about="JY-1", text=text, drafts=drafts, now=at(12))
-    hers = direct.to_person(world.wang).number
+        actions.queue_notifications(app=direct.APP, about="JY-1", text=text, drafts=drafts, now=at(12))
+    hers = direct.build_person_addressee(world.wang).number
     for _call in range(3):
         assert tasks() == {world.li.uuid.hex}
-        actions.told(numbers=[hers], reached=False, by=world.worker, now=at(12))
+        actions.record_contact_attempt(numbers=[hers], reached=False, by=world.worker, now=at(12))
     assert tasks() == {world.li.uuid.hex, world.wang.uuid.hex}
     assert [line.reach for line in lines(world, at(13))] == ["no", "no"]
-    actions.told(numbers=[hers], reached=True, by=world.worker, now=at(13))
+    actions.record_contact_attempt(numbers=[hers], reached=True, by=world.worker, now=at(13))
     assert tasks() == {world.li.uuid.hex}
     assert Notification.objects.filter(done_at=None).count() == 2

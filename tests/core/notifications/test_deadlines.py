@@ -6,12 +6,12 @@ from datetime import date
 
 import pytest
 
-from mulin.core.notifications.deadlines import Allowance, compute_deadline
+from mulin.core.notifications.deadlines import TimeAllowance, compute_response_deadline
 from mulin.core.places.models import Facility
 from tests.figures import moment
 
 pytestmark = pytest.mark.django_db
-A_DAY, A_WEEK = Allowance(1, 1, hourly=True), Allowance(7, 5)
+A_DAY, A_WEEK = TimeAllowance(1, 1, hourly=True), TimeAllowance(7, 5)
 
 
 @pytest.mark.parametrize(
@@ -30,13 +30,13 @@ A_DAY, A_WEEK = Allowance(1, 1, hourly=True), Allowance(7, 5)
         (A_WEEK, "2026-09-30 10:00", True, "2026-10-14 00:00"),
     ],
 )
-def test_working_days_count_where_a_worker_rings(allowance: Allowance, told: str, *, rung: bool, ends: str) -> None:
-    assert compute_deadline(allowance, moment(told), rung=rung) == moment(ends)
+def test_working_days_count_where_a_worker_rings(allowance: TimeAllowance, told: str, *, rung: bool, ends: str) -> None:
+    assert compute_response_deadline(allowance, moment(told), rung=rung) == moment(ends)
 
 
 def test_no_deadline_outlasts_the_thing_itself() -> None:
     bus = moment("2026-12-17 08:00")
-    assert compute_deadline(A_DAY, moment("2026-12-16 18:00"), rung=True, latest=bus) == bus
+    assert compute_response_deadline(A_DAY, moment("2026-12-16 18:00"), rung=True, latest=bus) == bus
 
 
 @pytest.mark.parametrize(
@@ -51,4 +51,4 @@ def test_no_deadline_outlasts_the_thing_itself() -> None:
 )
 def test_the_last_day_is_one_on_which_the_place_is_open(hours: str, closed: date | None, ends: str) -> None:
     place = Facility(hours=hours, ends_on=closed)
-    assert compute_deadline(Allowance(7), moment("2026-09-24 10:00"), place=place) == moment(ends)
+    assert compute_response_deadline(TimeAllowance(7), moment("2026-09-24 10:00"), place=place) == moment(ends)

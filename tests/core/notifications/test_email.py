@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from mulin.core.notifications import actions, personal, ports
-from mulin.core.notifications.models import Notification, Pace, Way
+from mulin.core.notifications.models import Channel, Notification, Pace
 from tests.core.notifications.test_being_told import at, work
 from tests.world import World, build
 
@@ -57,15 +57,17 @@ def world(db: None) -> World:
 
 
 def tell(world: World, text: str, address: str = "wang@example.org") -> tuple[str, str]:
-    actions.wish(person=world.wang, way=Way.EMAIL, address=address, pace=Pace.ONCE, by=world.worker, now=at(9))
-    personal.tell([personal.Note(world.wang, "JY-1", text)], now=at(10))
+    actions.set_notification_preference(
+        person=world.wang, way=Channel.EMAIL, address=address, pace=Pace.ONCE, by=world.worker, now=at(9)
+    )
+    personal.queue_personal_notes([personal.PersonalNote(world.wang, "JY-1", text)], now=at(10))
     work(at(10))
     return Notification.objects.values_list("way", "outcome").get()
 
 
 def test_the_whole_text_arrives_with_its_link(world: World, server: MailServer) -> None:
     text = "请不要坐电梯。" * 100
-    assert tell(world, text) == (Way.EMAIL, "sent")
+    assert tell(world, text) == (Channel.EMAIL, "sent")
     (mail,) = server.mails
     assert (mail["To"], mail["From"], mail["Subject"]) == (
         "wang@example.org",
@@ -76,18 +78,18 @@ def test_the_whole_text_arrives_with_its_link(world: World, server: MailServer) 
     assert "http://127.0.0.1:8000/me/told/message/?t=" in mail.get_content()
 
 
-@pytest.mark.parametrize(("answer", "way"), [(b"550 no such user", Way.CALL), (b"451 try later", Way.EMAIL)])
+@pytest.mark.parametrize(("answer", "way"), [(b"550 no such user", Channel.CALL), (b"451 try later", Channel.EMAIL)])
 def test_a_refused_mail_is_rung_or_tried_again(world: World, server: MailServer, answer: bytes, way: str) -> None:
     server.recipient_answer = answer
     assert tell(world, "书到了") == (way, "")
 
 
 def test_what_is_no_address_is_rung(world: World, server: MailServer) -> None:
-    assert (tell(world, "书到了", "wang1950"), server.mails) == ((Way.CALL, ""), [])
+    assert (tell(world, "书到了", "wang1950"), server.mails) == ((Channel.CALL, ""), [])
 
 
 @pytest.mark.usefixtures("server")
 @pytest.mark.parametrize(("name", "value"), [("FROM", ""), ("PORT", "smtp"), ("SECURITY", "yes")])
 def test_a_wrong_setting_is_named(settings: Any, name: str, value: str) -> None:
     settings.MULIN_GATEWAYS[f"MULIN_EMAIL_{name}"] = value
-    assert f"MULIN_EMAIL_{name}" in ports.misconfigured(Way.EMAIL)[1]
+    assert f"MULIN_EMAIL_{name}" in ports.find_gateway_setting_error(Channel.EMAIL)[1]

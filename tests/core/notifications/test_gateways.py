@@ -18,7 +18,7 @@ from django.urls import reverse
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.notifications import actions, linking, ports
 from mulin.core.notifications.gateways import aliyun, wechat
-from mulin.core.notifications.models import Notification, Pace, Way, Wish
+from mulin.core.notifications.models import Channel, Notification, Pace, Wish
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
@@ -49,7 +49,9 @@ class Provider(HTTPServer):
 
     def sms(self, query: dict[str, str], headers: Any) -> object:
         names = headers["Authorization"].partition("SignedHeaders=")[2].partition(",")[0].split(";")
-        if headers["Authorization"] != aliyun.authorization("id", "secret", query, {n: headers[n] for n in names}):
+        if headers["Authorization"] != aliyun.build_authorization_header(
+            "id", "secret", query, {n: headers[n] for n in names}
+        ):
             return {"Code": "SignatureDoesNotMatch"}
         if headers["x-acs-action"] == "SendSms":
             return self.take(query, {"Code": "OK"})
@@ -105,7 +107,9 @@ def world(db: None) -> World:
 
 
 def news(world: World, way: str, hour: int = 10) -> str:
-    actions.wish(person=world.wang, way=way, address=OPENID, pace=Pace.ONCE, by=world.worker, now=at(9))
+    actions.set_notification_preference(
+        person=world.wang, way=way, address=OPENID, pace=Pace.ONCE, by=world.worker, now=at(9)
+    )
     number = said(world, Speaker(person=world.wang), now=at(hour))
     work(at(hour))
     return number
@@ -125,25 +129,25 @@ def test_signature_of_the_providers_worked_example() -> None:
         "x-acs-signature-nonce": "3156853299f313e23d1673dc12e1703d",
         "x-acs-version": "2014-05-26",
     }
-    signed = aliyun.authorization("YourAccessKeyId", "YourAccessKeySecret", query, headers)
+    signed = aliyun.build_authorization_header("YourAccessKeyId", "YourAccessKeySecret", query, headers)
     assert signed.endswith("=06563a9e1b43f5dfe96b81484da74bceab24a1d853912eee15083a6f0f3283c0")
 
 
 def test_sms_fills_the_template(world: World, provider: Provider) -> None:
-    number = news(world, Way.SMS)
+    number = news(world, Channel.SMS)
     (sent,) = provider.sent
     assert (sent["PhoneNumbers"], sent["SignName"], sent["TemplateCode"]) == (world.wang.phone, "桂花街道", "template")
     assert json.loads(sent["TemplateParam"]) == {"no": number, "news": "楼道灯：立为事项。承诺3月4日前办好。换灯"}
-    assert states() == {(Way.SMS, "sent")}
+    assert states() == {(Channel.SMS, "sent")}
 
 
 def test_each_matter_gets_a_message_of_its_own(world: World, provider: Provider) -> None:
-    numbers = [said(world, Speaker(person=world.wang), now=at(8)), news(world, Way.SMS)]
+    numbers = [said(world, Speaker(person=world.wang), now=at(8)), news(world, Channel.SMS)]
     assert [json.loads(one["TemplateParam"])["no"] for one in provider.sent] == numbers
 
 
 def test_free_text_goes_in_as_many_messages_as_it_needs(provider: Provider) -> None:
-    ports.port(Way.SMS).send(to="+86 139-0000-0000", text="长" * 99, key="k")
+    ports.find_channel_backend(Channel.SMS).send(to="+86 139-0000-0000", text="长" * 99, key="k")
     assert [json.loads(one["TemplateParam"]) for one in provider.sent] == [
         {"no": "-", "news": "长" * length} for length in (35, 35, 29)
     ]
@@ -152,30 +156,30 @@ def test_free_text_goes_in_as_many_messages_as_it_needs(provider: Provider) -> N
 @pytest.mark.parametrize("answer", [None, "Bad Gateway"])
 def test_sms_whose_answer_was_lost_is_sent_once(world: World, provider: Provider, answer: object) -> None:
     provider.answers = [answer]
-    news(world, Way.SMS)
-    assert states() == {(Way.SMS, "")}
+    news(world, Channel.SMS)
+    assert states() == {(Channel.SMS, "")}
     work(at(10, 2))
-    assert (len(provider.sent), states()) == (1, {(Way.SMS, "sent")})
+    assert (len(provider.sent), states()) == (1, {(Channel.SMS, "sent")})
 
 
 def test_refusal_is_logged_without_the_number(world: World, settings: Any, caplog: pytest.LogCaptureFixture) -> None:
     settings.MULIN_GATEWAYS["MULIN_SMS_SECRET"] = "mistyped"
-    news(world, Way.SMS)
-    assert states() == {(Way.SMS, "")}
+    news(world, Channel.SMS)
+    assert states() == {(Channel.SMS, "")}
     assert "SignatureDoesNotMatch" in caplog.text
     assert world.wang.phone not in caplog.text
 
 
 def test_a_landline_is_called_instead(world: World, provider: Provider) -> None:
     Person.objects.filter(pk=world.wang.pk).update(phone="051200000000")
-    news(world, Way.SMS)
-    assert (provider.sent, states()) == ([], {(Way.CALL, "")})
+    news(world, Channel.SMS)
+    assert (provider.sent, states()) == ([], {(Channel.CALL, "")})
 
 
 def test_wechat_fills_the_template_and_renews_its_token(world: World, provider: Provider) -> None:
-    news(world, Way.WECHAT)
+    news(world, Channel.WECHAT)
     provider.token = "second"
-    number = news(world, Way.WECHAT, hour=11)
+    number = news(world, Channel.WECHAT, hour=11)
     _first, second = provider.sent
     assert second["touser"] == OPENID
     assert second["data"] == {
@@ -187,8 +191,8 @@ def test_wechat_fills_the_template_and_renews_its_token(world: World, provider: 
 
 def test_who_does_not_follow_the_account_is_called(world: World, provider: Provider) -> None:
     provider.answers = [{"errcode": 43004}]
-    news(world, Way.WECHAT)
-    assert states() == {(Way.CALL, "")}
+    news(world, Channel.WECHAT)
+    assert states() == {(Channel.CALL, "")}
 
 
 def link_at_the_counter(world: World) -> str:
@@ -204,25 +208,29 @@ def test_linking_works_once(world: World, client: Client) -> None:
     assert not Wish.objects.exists()
     assert "绑定好了" in client.post(f"{link}&code=good").text
     assert "用过了" in client.post(f"{link}&code=good").text
-    daily = actions.wish(person=world.wang, way=Way.WECHAT, address="", pace=Pace.DAY, by=world.worker, now=at(9))
+    daily = actions.set_notification_preference(
+        person=world.wang, way=Channel.WECHAT, address="", pace=Pace.DAY, by=world.worker, now=at(9)
+    )
     assert daily.address == OPENID
 
 
 def test_an_old_or_altered_link_links_nobody(world: World, client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
     link = link_at_the_counter(world)
     client.post(f"{link}x&code=good")
-    monkeypatch.setattr(linking, "VALID", timedelta(seconds=-1))
+    monkeypatch.setattr(linking, "LINK_LIFETIME", timedelta(seconds=-1))
     client.post(f"{link}&code=good")
     assert not Wish.objects.exists()
 
 
 def test_a_wechat_id_is_not_taken_for_an_openid(world: World) -> None:
     with pytest.raises(Refusal, match="绑定"):
-        actions.wish(person=world.wang, way=Way.WECHAT, address="wang1950", pace=Pace.ONCE, by=world.worker, now=at(9))
+        actions.set_notification_preference(
+            person=world.wang, way=Channel.WECHAT, address="wang1950", pace=Pace.ONCE, by=world.worker, now=at(9)
+        )
 
 
 @pytest.mark.parametrize(("name", "value"), [("MULIN_SMS_SIGN", ""), ("MULIN_SMS_VARIABLES", "no:nummer")])
 def test_a_wrong_setting_is_named_and_the_way_is_not_offered(settings: Any, name: str, value: str) -> None:
     settings.MULIN_GATEWAYS[name] = value
-    assert name in ports.misconfigured(Way.SMS)[1]
-    assert Way.SMS not in dict(ports.open_ways())
+    assert name in ports.find_gateway_setting_error(Channel.SMS)[1]
+    assert Channel.SMS not in dict(ports.list_available_channels())

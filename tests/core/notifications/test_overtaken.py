@@ -34,7 +34,7 @@ def test_nobody_is_asked_to_assess_a_case_that_is_closed(world):
 
 
 def test_a_request_to_assess_does_not_wait_for_the_weekly_digest(world, monkeypatch):
-    monkeypatch.setattr(ports, "port", lambda _way: object())
+    monkeypatch.setattr(ports, "find_channel_backend", lambda _way: object())
     Wish.objects.create(person=world.wang, way="email", address="a@example.org", pace="week", set_at=NOON)
     done(world, a_matter(world, "灯不亮", Speaker(person=world.wang)))
     promised, delivered = (Notification.objects.get(text__contains=word) for word in ("换灯", "换了"))

@@ -17,7 +17,7 @@ from tests.access.tables import access_table
         of a complaint about the secretary  worker office
         any other                           STAFF
     """,
-    worked_by=lambda viewer: Notification.objects.filter(policies.worked_by(viewer)),
+    worked_by=lambda viewer: Notification.objects.filter(policies.build_worker_scope_filter(viewer)),
 )
 def test_notification(town):
     complaint = town.make(Voice, speaker=town.resident, state="referred")

@@ -16,8 +16,8 @@ from mulin.core.notifications import actions, hearing, kinds, links, personal, p
 from mulin.core.notifications.gateways.aliyun import AliyunSms
 from mulin.core.notifications.gateways.wechat import OfficialAccount
 from mulin.core.notifications.message import VARIABLES
-from mulin.core.notifications.models import Notification, Pace, Way
-from mulin.core.notifications.short_forms import Form
+from mulin.core.notifications.models import Channel, Notification, Pace
+from mulin.core.notifications.short_forms import TemplateKind
 from mulin.core.records.models import Entry
 from mulin.project import cli, sending
 from mulin.project.upkeep import alerts
@@ -32,7 +32,9 @@ LIFT = "换线，那天上午停电两小时，请不要坐电梯，有急事请
 
 
 def choose(world: World, way: str) -> None:
-    actions.wish(person=world.wang, way=way, address=OPENID, pace=Pace.ONCE, by=world.worker, now=at(9))
+    actions.set_notification_preference(
+        person=world.wang, way=way, address=OPENID, pace=Pace.ONCE, by=world.worker, now=at(9)
+    )
 
 
 def values(sent: dict[str, Any]) -> dict[str, str]:
@@ -42,7 +44,7 @@ def values(sent: dict[str, Any]) -> dict[str, str]:
 
 
 def tell(world: World, text: str) -> None:
-    personal.tell([personal.Note(world.wang, "JY-1", text)], now=at(10))
+    personal.queue_personal_notes([personal.PersonalNote(world.wang, "JY-1", text)], now=at(10))
     work(at(10))
 
 
@@ -50,7 +52,7 @@ def test_what_does_not_fit_opens_a_page_and_waits_until_she_has_read_it(
     world: World, provider: Provider, settings: Any, client: Client
 ) -> None:
     settings.MULIN_GATEWAYS["MULIN_WECHAT_VARIABLES"] = "character_string1:number,thing2:news,time3:time"
-    number = news(world, Way.WECHAT)
+    number = news(world, Channel.WECHAT)
     answering.report(number=number, text=LIFT, by=world.unit, now=at(11))
     work(at(11))
     assert values(provider.sent[-1])["thing2"] == "楼道灯：报告进展，另有说明"
@@ -70,14 +72,14 @@ def test_a_link_opens_nothing_when_altered_old_or_somebody_elses(
     world: World, client: Client, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     tell(world, "书到了")
-    personal.tell([personal.Note(world.wang, "JY-2", "别的事")], now=at(10))
-    path = links.build_path(Notification.objects.get(about="JY-1"))
+    personal.queue_personal_notes([personal.PersonalNote(world.wang, "JY-2", "别的事")], now=at(10))
+    path = links.build_message_path(Notification.objects.get(about="JY-1"))
     assert ["书到了" in client.get(path).text, "别的事" in client.get(path).text] == [True, False]
     assert "书到了" not in client.get(f"{path}x").text
     Notification.objects.update(person=world.li)
     assert "书到了" not in client.get(path).text
     Notification.objects.update(person=world.wang)
-    monkeypatch.setattr(links, "VALID", timedelta(seconds=-1))
+    monkeypatch.setattr(links, "LINK_LIFETIME", timedelta(seconds=-1))
     assert "过期了" in client.get(path).text
 
 
@@ -86,7 +88,7 @@ def test_a_template_of_its_own_gets_typed_fields(world: World, provider: Provide
         "MULIN_WECHAT_TEMPLATE_MOVED": "moved",
         "MULIN_WECHAT_VARIABLES_MOVED": "thing1:title,time2:was,time3:when,thing4:place,thing5:note,phrase6:event",
     }
-    choose(world, Way.WECHAT)
+    choose(world, Channel.WECHAT)
     course = Course(world, 10)
     course.move(9, 10, "西门")
     work(course.now)
@@ -103,7 +105,7 @@ def test_a_template_of_its_own_gets_typed_fields(world: World, provider: Provide
 
 
 def test_the_general_template_names_the_course(world: World, provider: Provider) -> None:
-    choose(world, Way.SMS)
+    choose(world, Channel.SMS)
     course = Course(world, 10)
     course.cancel(1)
     work(course.now)
@@ -114,7 +116,7 @@ def test_the_general_template_names_the_course(world: World, provider: Provider)
     "text", ["请看 https://a.example/x", "请看qinghe.gov.cn", "请看10.0.0.1", "请打13800000001", "长" * 36]
 )
 def test_what_an_sms_variable_may_not_hold_goes_to_a_worker(world: World, provider: Provider, text: str) -> None:
-    choose(world, Way.SMS)
+    choose(world, Channel.SMS)
     tell(world, text)
     assert values(provider.sent[0]) == {"no": "JY-1", "news": "有新消息，社区会联系您"}
     assert [line.words for line in lines(world, at(10))] == [text]
@@ -140,7 +142,7 @@ def test_nothing_of_a_mediation_goes_by_sms(
     world: World, provider: Provider, settings: Any, capfd: pytest.CaptureFixture[str], back_end: str
 ) -> None:
     settings.MULIN_SMS = back_end
-    choose(world, Way.SMS)
+    choose(world, Channel.SMS)
     parties = {"first": world.wang, "second": "老周", "mediator": "吴调解"}
     case = mediation.open_case(place=world.gh, text="漏水", by=world.clerk, now=at(10), **parties)
     work(at(10))
@@ -153,20 +155,20 @@ def test_nothing_of_a_mediation_goes_by_sms(
 @kinds._kinds.override(clear=True)
 def test_the_hook_runs_once_and_only_for_a_message_that_was_heard(world: World) -> None:
     heard = []
-    kind = kinds.Kind(
+    kind = kinds.NotificationKind(
         "test.offer",
-        reword=lambda rows, now: {row.pk: kinds.Wording(f"{'长' * 40}{now:%H}点") for row in rows},
+        reword=lambda rows, now: {row.pk: kinds.MessageWording(f"{'长' * 40}{now:%H}点") for row in rows},
         on_told=lambda row, now: heard.append((row.text[40:], now)),
     )
     kinds.register(kind)
-    choose(world, Way.SMS)
-    personal.tell([personal.Note(world.wang, "BM-1", "轮到您了", kind=kind.name)], now=at(10))
+    choose(world, Channel.SMS)
+    personal.queue_personal_notes([personal.PersonalNote(world.wang, "BM-1", "轮到您了", kind=kind.name)], now=at(10))
     work(at(10))
-    assert (heard, hearing.find_told_at("BM-1", world.wang)) == ([], None)
+    assert (heard, hearing.find_first_delivery_time("BM-1", world.wang)) == ([], None)
     (line,) = lines(world, at(14))
-    actions.told(numbers=[line.number], reached=True, by=world.worker, now=at(15))
-    personal.said(["BM-1"], by=world.worker, now=at(16))
-    assert (heard, hearing.find_told_at("BM-1", world.wang)) == ([("15点", at(15))], at(15))
+    actions.record_contact_attempt(numbers=[line.number], reached=True, by=world.worker, now=at(15))
+    personal.mark_told_by_worker(["BM-1"], by=world.worker, now=at(16))
+    assert (heard, hearing.find_first_delivery_time("BM-1", world.wang)) == ([("15点", at(15))], at(15))
 
 
 @pytest.mark.parametrize("variables", ["count,number,news", "title,time"])
@@ -199,20 +201,20 @@ def test_a_test_message_leaves_no_trace(
     assert cli.main(["send-test", "li@example.org"]) == 2
     assert "MULIN_EMAIL_HOST" in capsys.readouterr().err
     assert (Entry.objects.count(), Notification.objects.count()) == (entries, 0)
-    assert (set(sending.FORMS), set(sending.WAYS)) == (set(Form), set(ports.PORTS))
+    assert (set(sending.FORMS), set(sending.WAYS)) == (set(TemplateKind), set(ports.GATEWAY_SETTINGS))
 
 
 def test_the_suggested_sms_templates_keep_the_providers_rules_and_carry_their_form(settings: Any) -> None:
     manual = (ROOT / "docs/gateways.md").read_text(encoding="utf-8")
     suggested = dict(re.findall(r"^\| `([a-z]+)` \|[^|]*\| `([^`]*\$\{[^`]*)` \|", manual, re.MULTILINE))
-    assert set(suggested) == set(Form)
+    assert set(suggested) == set(TemplateKind)
     for form, text in suggested.items():
-        names, suffix = re.findall(r"\$\{(\w+)\}", text), "" if form == Form.NEWS else f"_{form.upper()}"
+        names, suffix = re.findall(r"\$\{(\w+)\}", text), "" if form == TemplateKind.NEWS else f"_{form.upper()}"
         assert len(names) == len(set(names) & set(VARIABLES))
         assert all(re.search(r"\w", between) for between in re.split(r"\$\{\w+\}", text)[1:-1]), "adjacent variables"
         settings.MULIN_GATEWAYS |= {
             f"MULIN_SMS_TEMPLATE{suffix}": form,
             f"MULIN_SMS_VARIABLES{suffix}": ",".join(names),
         }
-    fitted = [AliyunSms(Way.SMS).fit(sending.build_message("13800000001", form, at(10))) for form in Form]
-    assert [(one.form, one.whole) for one in fitted] == [(form, True) for form in Form]
+    fitted = [AliyunSms(Channel.SMS).fit(sending.build_message("13800000001", form, at(10))) for form in TemplateKind]
+    assert [(one.form, one.whole) for one in fitted] == [(form, True) for form in TemplateKind]

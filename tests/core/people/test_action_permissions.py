@@ -14,95 +14,107 @@ EDITOR = "people.edit"
 EDITOR_OR_HERSELF = "people.edit or herself"
 BOTH_PLACES = "people.edit and people.edit elsewhere"
 UNCHECKED = {
-    departures.end_links: Step(actions.mark_left),
-    departures.correct_departure: Step(actions.mark_left),
-    departures.undo_departures: Step(actions.stay),
-    departures.record_return: Step(actions.move),
-    erasing.forget: Step(actions.erase),
-    own_personal_data.forget_words: Step(actions.erase, through=own_personal_data),
+    departures.run_departure_handlers: Step(actions.record_departure),
+    departures.correct_departure: Step(actions.record_departure),
+    departures.undo_departures: Step(actions.undo_departure),
+    departures.record_return: Step(actions.move_person),
+    erasing.erase_person: Step(actions.grant_erasure_request),
+    own_personal_data.erase_data_request_texts: Step(actions.grant_erasure_request, through=own_personal_data),
 }
 
 
 @who_may(
     {
         actions.add_person: EDITOR,
-        actions.find_or_add: EDITOR,
-        actions.register_many: EDITOR,
-        actions.edit_person: EDITOR,
-        actions.move: EDITOR,
-        actions.mark_left: EDITOR,
-        actions.stay: EDITOR,
+        actions.find_or_add_person: EDITOR,
+        actions.bulk_register_people: EDITOR,
+        actions.update_person: EDITOR,
+        actions.move_person: EDITOR,
+        actions.record_departure: EDITOR,
+        actions.undo_departure: EDITOR,
         moving.close_vacancy: EDITOR,
-        actions.say_different: EDITOR,
+        actions.record_not_duplicates: EDITOR,
         actions.merge_people: EDITOR,
-        actions.leave_second_home: EDITOR,
-        actions.take_apart: EDITOR,
-        mistaken.restore_person: EDITOR,
-        mistaken.remove_people: EDITOR,
+        actions.remove_second_home: EDITOR,
+        actions.unmerge_people: EDITOR,
+        mistaken.restore_person_fields: EDITOR,
+        mistaken.delete_unused_people: EDITOR,
     }
 )
 def test_the_register_of_residents(s: Scene) -> None:
     do, wang, door = partial(s.do, by=s.worker), s.world.wang, s.world.door
     s.party("herself", wang)
     twin = do(actions.add_person, name="王桂方", place=door)
-    do(actions.find_or_add, name="王桂芳", place=door)
-    (listed,) = do(actions.register_many, listed=[actions.Listed("赵春兰", door)])
-    do(actions.edit_person, person=wang, name="王桂芳", phone="00000001002")
-    do(actions.move, person=wang, to=s.world.gh)
-    do(actions.delegate, principal=s.world.li, delegate=wang, purposes=["voice"], starts_on=s.today, allowed=EDITOR)
-    do(actions.mark_left, person=wang)
+    do(actions.find_or_add_person, name="王桂芳", place=door)
+    (listed,) = do(actions.bulk_register_people, listed=[actions.ImportedPerson("赵春兰", door)])
+    do(actions.update_person, person=wang, name="王桂芳", phone="00000001002")
+    do(actions.move_person, person=wang, to=s.world.gh)
+    do(
+        actions.create_delegation,
+        principal=s.world.li,
+        delegate=wang,
+        purposes=["voice"],
+        starts_on=s.today,
+        allowed=EDITOR,
+    )
+    do(actions.record_departure, person=wang)
     do(moving.close_vacancy, vacancy=Vacancy.objects.get())
-    do(actions.mark_left, person=wang)
-    do(actions.stay, person=wang)
-    do(actions.say_different, one=wang, other=listed)
+    do(actions.record_departure, person=wang)
+    do(actions.undo_departure, person=wang)
+    do(actions.record_not_duplicates, one=wang, other=listed)
     do(actions.merge_people, keep=wang, other=twin, two_homes=True)
-    do(actions.leave_second_home, merge=Merge.objects.get())
-    do(actions.take_apart, merge=Merge.objects.get())
-    do(mistaken.restore_person, person=wang, values={"phone": ""})
-    do(mistaken.remove_people, people=[s.person("登记错的")])
+    do(actions.remove_second_home, merge=Merge.objects.get())
+    do(actions.unmerge_people, merge=Merge.objects.get())
+    do(mistaken.restore_person_fields, person=wang, values={"phone": ""})
+    do(mistaken.delete_unused_people, people=[s.person("登记错的")])
 
 
 @who_may({})
 def test_changes_between_two_communities(s: Scene) -> None:
     do, door = partial(s.do, allowed=BOTH_PLACES, by=s.clerk), s.world.door
     first, second, third, fourth, fifth = (s.person(f"银杏里的{n}", s.world.yx) for n in "甲乙丙丁戊")
-    do(actions.move, person=first, to=door)
-    do(actions.edit_person, person=second, name=second.name, place=door)
-    do(actions.register_many, listed=[actions.Listed(third.name, door, known=third.pk)])
-    do(mistaken.restore_person, person=fourth, values={"place_id": door.pk, "place_path": door.path})
-    do(actions.say_different, one=s.world.li, other=fifth)
+    do(actions.move_person, person=first, to=door)
+    do(actions.update_person, person=second, name=second.name, place=door)
+    do(actions.bulk_register_people, listed=[actions.ImportedPerson(third.name, door, known=third.pk)])
+    do(mistaken.restore_person_fields, person=fourth, values={"place_id": door.pk, "place_path": door.path})
+    do(actions.record_not_duplicates, one=s.world.li, other=fifth)
     do(actions.merge_people, keep=s.world.wang, other=fifth)
 
 
 @who_may(
     {
-        actions.give_consent: EDITOR_OR_HERSELF,
-        actions.give_consents: EDITOR_OR_HERSELF,
+        actions.record_consent: EDITOR_OR_HERSELF,
+        actions.record_consents_in_bulk: EDITOR_OR_HERSELF,
         actions.withdraw_consent: EDITOR_OR_HERSELF,
-        actions.delegate: EDITOR,
+        actions.create_delegation: EDITOR,
         actions.end_delegation: EDITOR,
-        actions.ask: EDITOR_OR_HERSELF,
-        actions.give_copy: EDITOR,
-        actions.correct: EDITOR,
-        actions.refuse: EDITOR,
-        actions.erase: "people.erase",
+        actions.create_data_request: EDITOR_OR_HERSELF,
+        actions.grant_copy_request: EDITOR,
+        actions.grant_correction_request: EDITOR,
+        actions.refuse_data_request: EDITOR,
+        actions.grant_erasure_request: "people.erase",
     }
 )
 def test_consents_and_rights(s: Scene) -> None:
     do, wang = partial(s.do, by=s.worker), s.world.wang
     s.party("herself", wang)
     s.party("delegate", s.world.li)
-    do(actions.give_consent, person=wang, purpose="contact", wording="可以打电话")
-    do(actions.give_consents, people=[wang], purpose="photo", wording="可以登照片")
+    do(actions.record_consent, person=wang, purpose="contact", wording="可以打电话")
+    do(actions.record_consents_in_bulk, people=[wang], purpose="photo", wording="可以登照片")
     do(actions.withdraw_consent, person=wang, purpose="contact")
-    delegation = do(actions.delegate, principal=wang, delegate=s.world.li, purposes=["voice"], starts_on=s.today)
+    delegation = do(
+        actions.create_delegation, principal=wang, delegate=s.world.li, purposes=["voice"], starts_on=s.today
+    )
     do(actions.end_delegation, delegation=delegation)
 
-    ask, kind = partial(do, actions.ask, person=wang, proof="card"), DataRequest.Kind
-    do(actions.give_copy, request=ask(kind=kind.COPY, proof="known", allowed="people.edit but not herself"))
-    do(actions.correct, request=ask(kind=kind.CORRECTION, wrong=actions.Wrong("other", "旧的", "新的")))
-    do(actions.refuse, request=ask(kind=kind.ERASURE), reason="还有事没办完")
-    do(actions.erase, request=ask(kind=kind.ERASURE), by=s.secretary)
+    ask, kind = partial(do, actions.create_data_request, person=wang, proof="card"), DataRequest.Kind
+    do(actions.grant_copy_request, request=ask(kind=kind.COPY, proof="known", allowed="people.edit but not herself"))
+    do(
+        actions.grant_correction_request,
+        request=ask(kind=kind.CORRECTION, wrong=actions.Correction("other", "旧的", "新的")),
+    )
+    do(actions.refuse_data_request, request=ask(kind=kind.ERASURE), reason="还有事没办完")
+    do(actions.grant_erasure_request, request=ask(kind=kind.ERASURE), by=s.secretary)
 
 
 KEEPER = "people.sensitive"
@@ -110,37 +122,37 @@ KEEPER = "people.sensitive"
 
 @who_may(
     {
-        particulars.edit_particulars: EDITOR,
+        particulars.update_particulars: EDITOR,
         particulars.set_identity_number: KEEPER,
         particulars.remove_identity_number: KEEPER,
-        marks.add_mark: KEEPER,
-        marks.edit_mark: KEEPER,
+        marks.add_resident_mark: KEEPER,
+        marks.update_resident_mark: KEEPER,
         marks.confirm_marks: KEEPER,
-        marks.remove_mark: KEEPER,
-        listed_facts.save_listed_facts: KEEPER,
+        marks.delete_resident_mark: KEEPER,
+        listed_facts.save_imported_facts: KEEPER,
         listed_facts.restore_mark: KEEPER,
-        listed_facts.remove_listed_facts: KEEPER,
-        mark_kinds.propose_kind: KEEPER,
-        mark_kinds.approve_kind: "marks.approve",
-        mark_kinds.retire_kind: "marks.approve",
+        listed_facts.delete_imported_facts: KEEPER,
+        mark_kinds.propose_mark_kind: KEEPER,
+        mark_kinds.approve_mark_kind: "marks.approve",
+        mark_kinds.retire_mark_kind: "marks.approve",
     }
 )
 def test_particulars_numbers_and_marks(s: Scene) -> None:
     do, wang, number = partial(s.do, by=s.worker), s.world.wang, "990101193503080124"
     s.party("herself", wang)
-    do(particulars.edit_particulars, person=wang, values={"sex": "female"})
-    do(particulars.edit_particulars, allowed=f"{EDITOR} and {KEEPER}", person=wang, values={"ethnicity": "汉族"})
+    do(particulars.update_particulars, person=wang, values={"sex": "female"})
+    do(particulars.update_particulars, allowed=f"{EDITOR} and {KEEPER}", person=wang, values={"ethnicity": "汉族"})
     do(particulars.set_identity_number, person=wang, number=number, right="number")
     do(particulars.remove_identity_number, person=wang)
-    mark = do(marks.add_mark, person=wang, kind="alone")
-    do(marks.edit_mark, mark=mark, value="", starts_on=None, ends_on=None)
+    mark = do(marks.add_resident_mark, person=wang, kind="alone")
+    do(marks.update_resident_mark, mark=mark, value="", starts_on=None, ends_on=None)
     do(marks.confirm_marks, marks=[mark])
     do(listed_facts.restore_mark, mark=mark, values={"value": "夜里"})
-    do(marks.remove_mark, mark=mark)
-    rows = do(listed_facts.save_listed_facts, numbers={wang.pk: number}, marks=[])
-    do(listed_facts.remove_listed_facts, rows=rows)
+    do(marks.delete_resident_mark, mark=mark)
+    rows = do(listed_facts.save_imported_facts, numbers={wang.pk: number}, marks=[])
+    do(listed_facts.delete_imported_facts, rows=rows)
     said = {"name": "空巢", "purpose": "安排探访", "ground": "居民委员会组织法第十条", "months": 12}
-    kind = mark_kinds.propose_kind(place=s.world.gh, **said, **s.system)
-    do(mark_kinds.propose_kind, place=s.world.gh, **(said | {"name": "军属"}))
-    do(mark_kinds.approve_kind, kind=kind, by=s.clerk)
-    do(mark_kinds.retire_kind, kind=kind, by=s.clerk)
+    kind = mark_kinds.propose_mark_kind(place=s.world.gh, **said, **s.system)
+    do(mark_kinds.propose_mark_kind, place=s.world.gh, **(said | {"name": "军属"}))
+    do(mark_kinds.approve_mark_kind, kind=kind, by=s.clerk)
+    do(mark_kinds.retire_mark_kind, kind=kind, by=s.clerk)

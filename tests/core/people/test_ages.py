@@ -6,9 +6,9 @@ import pytest
 
 from mulin.apps.election.actions import voters
 from mulin.core.groups import eligibility
-from mulin.core.meetings.queries.electorate import adults
+from mulin.core.meetings.queries.electorate import list_adult_residents
 from mulin.core.people import ages
-from mulin.core.people.consent import is_child
+from mulin.core.people.consent import may_be_under_14
 from mulin.core.people.models import Person
 from tests import world as worlds
 
@@ -40,11 +40,11 @@ def test_python_and_sql_agree(birth, day, age, adult):
     world, person = worlds.build(), born(birth)
     row = Person.objects.filter(pk=world.wang.pk)
     row.update(birth_year=person.birth_year, birth_date=person.birth_date)
-    assert (ages.compute_age(person, day), ages.has_reached(person, 18, day)) == (age, adult)
+    assert (ages.compute_age(person, day), ages.has_reached_age(person, 18, day)) == (age, adult)
     assert row.annotate(age=ages.build_age_column(day)).get().age == age
-    assert row.filter(ages.surely_reached(18, day)).exists() is (adult is True)
-    assert row.filter(ages.surely_under(18, day)).exists() is (adult is False)
-    assert (world.wang in adults(world.gh.path, day)) is (adult is not False)
+    assert row.filter(ages.build_min_age_filter(18, day)).exists() is (adult is True)
+    assert row.filter(ages.build_under_age_filter(18, day)).exists() is (adult is False)
+    assert (world.wang in list_adult_residents(world.gh.path, day)) is (adult is not False)
 
 
 def test_a_voter_with_a_birth_date_is_not_asked_about_her_birthday():
@@ -52,9 +52,9 @@ def test_a_voter_with_a_birth_date_is_not_asked_about_her_birthday():
     assert voters.against_age(born(date(2008, 6, 30)), day, of_age=False) == ""
     assert "还不满 18 周岁" in voters.against_age(born(date(2008, 7, 1)), day, of_age=True)
     assert "请问清" in voters.against_age(born(2008), day, of_age=False)
-    assert "还不满 18 周岁" in eligibility.against_holder(born(date(2008, 7, 1)), day)
+    assert "还不满 18 周岁" in eligibility.describe_ineligibility(born(date(2008, 7, 1)), day)
 
 
 def test_a_child_is_one_until_her_fourteenth_birthday():
     birthday = date(2012, 6, 30)
-    assert [is_child(2012, date(2026, 6, day), birthday) for day in (29, 30)] == [True, False]
+    assert [may_be_under_14(2012, date(2026, 6, day), birthday) for day in (29, 30)] == [True, False]

@@ -43,7 +43,7 @@ def test_only_those_who_register_her_may_ring_her(town, wang, role, where):
 
 
 def test_somebody_who_withdrew_her_consent_is_not_rung(town, wang):
-    actions.give_consent(person=wang, purpose="contact", wording="可以打电话", by=SYSTEM, now=NOW)
+    actions.record_consent(person=wang, purpose="contact", wording="可以打电话", by=SYSTEM, now=NOW)
     actions.withdraw_consent(person=wang, purpose="contact", by=SYSTEM, now=later(hours=1))
     page = client("worker", town.gh).post(f"/desk/people/{wang.uuid}/call/", follow=True).content.decode()
     assert "王桂芳已撤回电话联系的授权" in page

@@ -8,52 +8,60 @@ from itertools import product
 
 import pytest
 
-from mulin.core.people.candidates import Candidates
-from mulin.core.people.matching import Known, Listed, Said, Why, door_of, keys, match
+from mulin.core.people.candidates import CandidateIndex
+from mulin.core.people.matching import (
+    ImportedListIndex,
+    MatchDoubt,
+    PersonInRow,
+    RegisteredPerson,
+    get_door_path,
+    list_lookup_keys,
+    match_row_to_person,
+)
 
 HERE, DOOR = "BG/GH/", "BG/GH/3/201/"
 GIVEN = "桂秀玉兰英芳珍华明国建春凤梅金红文云荣香"
 
 
-def somebody(chance: random.Random) -> Said:
+def somebody(chance: random.Random) -> PersonInRow:
     """Few values of each fact, so that every way of agreeing and differing occurs."""
     name = chance.choice("王李") + "".join(chance.choices("桂芳英", k=chance.randint(1, 2)))
     path = chance.choice([DOOR, DOOR, DOOR, "BG/GH/3/", HERE, "BG/YX/6/1/"])
     year, phone = chance.choice([None, 1944, 1950]), chance.choice(["", "138", "139"])
     number = chance.choice(["", "", "", f"{path[:6]}#1", f"{path[:6]}#A001"])
-    return Said(name, path, year, phone, number, chance.choice([None, None, True, False]))
+    return PersonInRow(name, path, year, phone, number, chance.choice([None, None, True, False]))
 
 
-def everybody(said: Said, known: list[Known]) -> list[Known]:
+def everybody(said: PersonInRow, known: list[RegisteredPerson]) -> list[RegisteredPerson]:
     """All who share a key or the door with the row, in the order in which a question names them."""
-    found = [one for key in keys(said) for one in known if key in keys(one)]
-    housemates = [one for one in known if door_of(one.path) == said.path]
+    found = [one for key in list_lookup_keys(said) for one in known if key in list_lookup_keys(one)]
+    housemates = [one for one in known if get_door_path(one.path) == said.path]
     return list(dict.fromkeys([one for one in found if one.name == said.name] + housemates + found))
 
 
 def test_the_answers_are_those_of_comparing_with_everybody() -> None:
-    chance, asked = random.Random(0), Counter[Why | None]()  # noqa: S311
+    chance, asked = random.Random(0), Counter[MatchDoubt | None]()  # noqa: S311
     for _list in range(200):
         rows = [somebody(chance) for _row in range(8)]
-        listed = Listed(keys(row)[0] for row in rows[1:])
-        known, candidates = list[Known](), Candidates(listed)
+        listed = ImportedListIndex(list_lookup_keys(row)[0] for row in rows[1:])
+        known, candidates = list[RegisteredPerson](), CandidateIndex(listed)
         for row in rows:
             listed.add(row)
         for row in rows:
             for _person in range(2):  # also after the door was first looked at
-                known.append(Known(len(known), *somebody(chance)[:5], left=chance.random() < 0.1))
+                known.append(RegisteredPerson(len(known), *somebody(chance)[:5], left=chance.random() < 0.1))
                 candidates.add(known[-1])
-            answer = match(row, candidates.list_candidates(row), listed)
-            assert answer == match(row, everybody(row, known), listed)
+            answer = match_row_to_person(row, candidates.list_candidates(row), listed)
+            assert answer == match_row_to_person(row, everybody(row, known), listed)
             asked[answer.why] += 1
-    assert set(asked) == {None, *Why}
+    assert set(asked) == {None, *MatchDoubt}
 
 
 @pytest.mark.parametrize("family", ["王", "李"], ids=["the same people", "other people"])
 def test_a_row_has_few_candidates_in_a_care_home_with_one_telephone(family: str) -> None:
     names = ["".join(given) for given in product(GIVEN, repeat=2)]
-    rows = [Said(family + name, DOOR, phone="88001234") for name in names]
-    candidates = Candidates(Listed(keys(row)[0] for row in rows))
+    rows = [PersonInRow(family + name, DOOR, phone="88001234") for name in names]
+    candidates = CandidateIndex(ImportedListIndex(list_lookup_keys(row)[0] for row in rows))
     for pk, name in enumerate(names):
-        candidates.add(Known(pk, f"王{name}", DOOR, phone="88001234"))
+        candidates.add(RegisteredPerson(pk, f"王{name}", DOOR, phone="88001234"))
     assert {len(candidates.list_candidates(row)) for row in rows} == {1}

@@ -68,7 +68,7 @@ def add_own_column(world: World, **more: object) -> MarkKind:
     ],
 )
 def test_a_heading_finds_its_fact(world: World, heading: str, key: str | None) -> None:
-    found = facts.find_fact(heading, facts.list_facts(world.worker))
+    found = facts.find_fact_by_heading(heading, facts.list_facts(world.worker))
     assert (found and found.key) == key
 
 
@@ -123,7 +123,7 @@ def test_values_are_typed_and_unknown_is_none(world: World, roll: Roll) -> None:
         "newcomer": [None, None, None],
     }
     people = [roll["wu"], roll["lu"], roll["jiang"]]
-    values = facts.load_values(people, wanted, viewer=world.worker, day=DAY, now=NOON)
+    values = facts.load_fact_values(people, wanted, viewer=world.worker, day=DAY, now=NOON)
     assert {key: [values[one.pk][key] for one in people] for key in wanted} == wanted
     assert sorted(Look.objects.values_list("field", flat=True)) == ["identity"] * 3 + ["marks"] * 3
 
@@ -132,7 +132,7 @@ def test_the_number_of_queries_is_fixed(world: World, roll: Roll) -> None:
     keys, sizes = [fact.key for fact in facts.list_facts(world.clerk)], []
     for people in ([roll["lu"]], list(roll.people.values())):
         with statements() as sent:
-            facts.load_values(people, keys, viewer=world.clerk, now=NOON)
+            facts.load_fact_values(people, keys, viewer=world.clerk, now=NOON)
         sizes.append(len(sent))
     assert sizes[0] == sizes[1]
 
@@ -140,7 +140,7 @@ def test_the_number_of_queries_is_fixed(world: World, roll: Roll) -> None:
 def test_without_the_verb_a_fact_is_not_offered_read_or_filtered(roll: Roll) -> None:
     keys = ["id_number", "ethnicity", "phone", "mark", "mark.alone"]
     assert not {fact.key for fact in facts.list_facts(STEWARD)} & set(keys)
-    assert facts.load_values([roll["shen91"]], keys, viewer=STEWARD, now=NOON) == {
+    assert facts.load_fact_values([roll["shen91"]], keys, viewer=STEWARD, now=NOON) == {
         roll["shen91"].pk: dict.fromkeys(keys)
     }
     for query in ("mark=alone", "mark.alone=no", "also=mark:dibao", "ethnicity=汉族"):
@@ -157,7 +157,7 @@ def test_where_the_verb_is_missing_nobody_can_be_counted(world: World, roll: Rol
 
 def test_a_telephone_is_not_given_out_after_she_said_no(world: World, roll: Roll) -> None:
     Consent.objects.create(person=roll["lu"], purpose="contact", given_at=NOON, withdrawn_at=NOON)
-    values = facts.load_values([roll["lu"], roll["gu"]], ["phone"], viewer=world.worker, now=NOON)
+    values = facts.load_fact_values([roll["lu"], roll["gu"]], ["phone"], viewer=world.worker, now=NOON)
     assert [one["phone"] for one in values.values()] == [None, "13800000003"]
 
 
@@ -210,7 +210,7 @@ def test_who_lacks_a_fact_is_uncounted_unless_another_rules_her_out(world: World
     assert ask(roll, world.worker, "age=80..&sex=female&on=2026-06-30") == ("shen91", "gu wu")
     assert ask(roll, world.worker, "birthday=80-next&on=2026-06-30") == ("", "gu son")
     gu = Person.objects.get(pk=roll["gu"].pk)
-    assert facts.load_values([gu], ["age"], viewer=world.worker, day=DAY, now=NOON) == {gu.pk: {"age": None}}
+    assert facts.load_fact_values([gu], ["age"], viewer=world.worker, day=DAY, now=NOON) == {gu.pk: {"age": None}}
 
 
 def test_the_nearest_grid_counts_and_who_has_no_door_is_uncounted(world: World, roll: Roll) -> None:
@@ -221,7 +221,7 @@ def test_the_nearest_grid_counts_and_who_has_no_door_is_uncounted(world: World, 
     assert ask(roll, world.clerk, "grid=none") == ("long xu", "")
     poor = Selection((Condition("grid", (str(first.uuid),)), Condition("mark.dibao", ("yes",))), DAY)
     assert [poor.run(world.worker, NOON).count(households=each).number for each in (False, True)] == [4, 2]
-    assert grids.find_grid(world.door.path, "桂花新村社区第一网格") == first
+    assert grids.find_grid_by_name(world.door.path, "桂花新村社区第一网格") == first
     with pytest.raises(Refusal, match="没有这个选项"):
         ask(roll, world.stranger, f"grid={first.uuid}")
 
@@ -229,9 +229,9 @@ def test_the_nearest_grid_counts_and_who_has_no_door_is_uncounted(world: World, 
 def test_an_own_column_is_a_fact_of_its_community(world: World, roll: Roll) -> None:
     kind = add_own_column(world, type="text")
     Mark.objects.create(person=roll["lu"], kind="keys", value="在102", checked_on=DAY, check_due_on=DAY)
-    assert facts.find_fact("寄存钥匙", facts.list_facts(world.stranger)) is None
-    assert facts.find_fact("寄存钥匙", facts.list_facts(world.worker)) is not None
-    assert facts.load_values([roll["lu"]], ["mark.keys"], viewer=world.worker, now=NOON) == {
+    assert facts.find_fact_by_heading("寄存钥匙", facts.list_facts(world.stranger)) is None
+    assert facts.find_fact_by_heading("寄存钥匙", facts.list_facts(world.worker)) is not None
+    assert facts.load_fact_values([roll["lu"]], ["mark.keys"], viewer=world.worker, now=NOON) == {
         roll["lu"].pk: {"mark.keys": "在102"}
     }
     assert ask(roll, world.clerk, "mark.keys=yes") == ("lu", "xu")

@@ -22,7 +22,7 @@ def world(db):
 
 
 def find(name="马兰", phone=PHONE, path="BG/GH/"):
-    return guests.find_or_make_guest(name=name, phone=phone, place_path=path, now=timezone.now())
+    return guests.get_or_create_guest(name=name, phone=phone, place_path=path, now=timezone.now())
 
 
 def test_name_and_number_find_her_again_and_a_name_alone_finds_nobody(world):
@@ -49,14 +49,14 @@ def test_no_name_or_a_wrong_number_is_refused(world, name, phone):
 
 def test_she_is_on_no_list_of_residents_and_gets_nothing_that_is_theirs(world):
     guest, desk = find(), signed_in("gh-worker", "worker", world.gh)
-    assert guest not in [*Person.objects.all(), *queries.living(), *world.gh.people.all()]
-    assert not queries.search("马兰", viewer=world.worker, gone=True)
+    assert guest not in [*Person.objects.all(), *queries.list_current_residents(), *world.gh.people.all()]
+    assert not queries.search_people("马兰", viewer=world.worker, gone=True)
     for page in ("/desk/people/", "/desk/people/?q=马", "/search/?q=马"):
         assert "马兰" not in desk.get(page).text
     for page in (f"/desk/cards/{guest.uuid}/", f"/desk/people/{guest.uuid}/left/", f"/desk/people/{guest.uuid}/edit/"):
         assert desk.get(page).status_code == 404
     assert "马兰" in desk.get("/desk/people/guests/").text
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_only_her_own_community_sees_her(world):
@@ -69,15 +69,15 @@ def test_a_worker_adds_her_telephone_and_rules_out_a_namesake(world):
     guest, desk = find("王桂芳", ""), signed_in("gh-worker", "worker", world.gh)
     desk.post(f"/desk/people/guests/{guest.uuid}/edit/", {"name": "王桂芳", "phone": PHONE})
     assert find("王桂芳") == guest
-    assert len(owed.waiting(world.worker, now=timezone.now(), only="people.guest")) == 1
+    assert len(owed.list_open_tasks(world.worker, now=timezone.now(), only="people.guest")) == 1
     page = desk.post(f"/desk/people/{guest.uuid}/different/?other={world.wang.uuid}", follow=True)
     assert "同名的居民" not in page.text
-    assert owed.waiting(world.worker, now=timezone.now(), only="people.guest") == []
+    assert owed.list_open_tasks(world.worker, now=timezone.now(), only="people.guest") == []
 
 
 def test_she_is_erased_at_her_request(world):
     guest, desk = find(), signed_in("gh-worker", "worker", world.gh)
     asked = {"kind": "erasure", "proof": "known", "channel": "counter", "key": "k" * 32}
     assert desk.post(f"/desk/people/{guest.uuid}/rights/", asked, follow=True).status_code == 200
-    actions.erase(request=DataRequest.objects.get(), by=world.clerk, now=timezone.now())
+    actions.grant_erasure_request(request=DataRequest.objects.get(), by=world.clerk, now=timezone.now())
     assert not Person.records.filter(pk=guest.pk).exists()

@@ -8,11 +8,11 @@ from django.test import Client
 from mulin.core.access import actions as access
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
-from mulin.core.people.actions.mark_kinds import approve_kind, propose_kind
-from mulin.core.people.actions.marks import add_mark
-from mulin.core.people.handovers import log_handover
-from mulin.core.people.mark_kinds import list_kinds
-from mulin.core.people.marks import list_due_marks
+from mulin.core.people.actions.mark_kinds import approve_mark_kind, propose_mark_kind
+from mulin.core.people.actions.marks import add_resident_mark
+from mulin.core.people.handovers import log_data_handover
+from mulin.core.people.mark_kinds import list_visible_mark_kinds
+from mulin.core.people.marks import list_marks_due_for_review
 from mulin.core.people.models import Handover, Mark, MarkKind
 from mulin.core.records import retention
 from mulin.core.refusals import Refusal
@@ -48,7 +48,13 @@ def worker(world):
 
 
 def test_every_installation_has_the_five_kinds_and_names_them_in_its_notice(world):
-    assert [kind.title for kind in list_kinds(world.worker)] == ["独居", "低保", "残疾", "退役军人", "失地农民"]
+    assert [kind.title for kind in list_visible_mark_kinds(world.worker)] == [
+        "独居",
+        "低保",
+        "残疾",
+        "退役军人",
+        "失地农民",
+    ]
     notice = Client().get("/privacy/").text
     assert "用途：协助申请和复核社会救助，安排慰问。依据：社会救助法第五条" in notice
 
@@ -71,12 +77,12 @@ def test_a_mark_is_added_once_ended_and_taken_up_again(roll, worker):
 
 
 def test_a_mark_lapses_into_a_task_until_it_is_checked(roll, world, worker):
-    assert not list_due_marks(world.worker, at(2027, 2, 15)).exists()
+    assert not list_marks_due_for_review(world.worker, at(2027, 2, 15)).exists()
     assert "核实居民标签" in worker.get("/desk/").text
     # not 蒋宝林, whose mark has ended, nor 孙阿娣, who left, nor 许文彬 of another community
     names = sorted(row[0].split()[0] for row in read_rows(worker.get(DUE).text)[-9:])
     assert names == sorted(["沈桂英"] * 3 + ["吴月娥"] * 2 + ["陆阿根", "周德明", "周建华", "龙志强"])
-    keys = list(list_due_marks(world.worker, at(2027, 3, 1)).values_list("uuid", flat=True))
+    keys = list(list_marks_due_for_review(world.worker, at(2027, 3, 1)).values_list("uuid", flat=True))
     assert len(keys) == 9
     query = "&".join(f"id={key}" for key in keys)
     assert worker.post(f"{DUE}?do=confirm&{query}", {"do": "confirm"}).status_code == 302
@@ -87,7 +93,7 @@ def test_a_mark_lapses_into_a_task_until_it_is_checked(roll, world, worker):
 def test_the_list_of_checks_asks_nothing_for_each_row(world, worker):
     for n in range(8):
         person = actions.add_person(name=f"邻居{n}", place=world.door, by=SYSTEM, now=NOON)
-        add_mark(person=person, kind="alone", by=SYSTEM, now=NOON)
+        add_resident_mark(person=person, kind="alone", by=SYSTEM, now=NOON)
 
     with no_query_per_row():
         assert "邻居7" in worker.get(DUE).text
@@ -107,7 +113,7 @@ def test_a_column_of_ones_own_needs_a_second_person(roll, world, worker):
     assert "空巢 · 桂花新村社区" in Client().get("/privacy/").text
     assert worker.post(marking, {"kind": kind.code}).status_code == 302
     with pytest.raises(Refusal, match="没有在这个社区启用"):
-        add_mark(person=roll["xu"], kind=kind.code, by=SYSTEM, now=NOON)
+        add_resident_mark(person=roll["xu"], kind=kind.code, by=SYSTEM, now=NOON)
     assert "已经登记的 1 条会全部删除" in office.get(page, {"do": "retire"}).text
     office.post(page, {"do": "retire"})
     assert not Mark.objects.filter(kind=kind.code).exists()
@@ -115,23 +121,23 @@ def test_a_column_of_ones_own_needs_a_second_person(roll, world, worker):
 
 
 def test_a_communitys_own_mark_rests_while_she_lives_in_another(roll, world):
-    kind = propose_kind(place=world.gh, by=world.worker, now=NOON, **EMPTY_NEST)
-    approve_kind(kind=kind, by=world.clerk, now=NOON)
+    kind = propose_mark_kind(place=world.gh, by=world.worker, now=NOON, **EMPTY_NEST)
+    approve_mark_kind(kind=kind, by=world.clerk, now=NOON)
     lu, office = roll["lu"], signed_in("office-1", "office", world.street)
-    add_mark(person=lu, kind=kind.code, by=SYSTEM, now=NOON)
+    add_resident_mark(person=lu, kind=kind.code, by=SYSTEM, now=NOON)
 
     def move(to):
-        actions.move(person=lu, to=to, by=SYSTEM, now=at(2027, 3, 1))
-        due = list_due_marks(world.clerk, at(2027, 3, 1)).filter(person=lu).count()
+        actions.move_person(person=lu, to=to, by=SYSTEM, now=at(2027, 3, 1))
+        due = list_marks_due_for_review(world.clerk, at(2027, 3, 1)).filter(person=lu).count()
         return "空巢" in office.get(f"/desk/people/{lu.uuid}/").text, due
 
     assert [move(world.yx), move(world.gh)] == [(False, 1), (True, 2)]
 
 
 def test_nobody_approves_her_own_proposal(world):
-    kind = propose_kind(place=world.gh, by=world.clerk, now=NOON, **EMPTY_NEST)
+    kind = propose_mark_kind(place=world.gh, by=world.clerk, now=NOON, **EMPTY_NEST)
     with pytest.raises(Refusal, match="另一位"):
-        approve_kind(kind=kind, by=world.clerk, now=NOON)
+        approve_mark_kind(kind=kind, by=world.clerk, now=NOON)
 
 
 @pytest.mark.parametrize(
@@ -153,21 +159,25 @@ def test_nobody_approves_her_own_proposal(world):
 )
 def test_what_no_column_may_be(world, said, why):
     with pytest.raises(Refusal, match=why):
-        propose_kind(place=world.gh, by=world.worker, now=NOON, **(EMPTY_NEST | said))
+        propose_mark_kind(place=world.gh, by=world.worker, now=NOON, **(EMPTY_NEST | said))
 
 
 def test_a_detail_is_no_place_for_a_diagnosis(roll):
     with pytest.raises(Refusal, match="疾病诊断"):
-        add_mark(person=roll["gu"], kind="disabled", value="精神分裂症", by=SYSTEM, now=NOON)
-    assert add_mark(person=roll["gu"], kind="disabled", value="精神二级", by=SYSTEM, now=NOON).value == "精神二级"
+        add_resident_mark(person=roll["gu"], kind="disabled", value="精神分裂症", by=SYSTEM, now=NOON)
+    assert (
+        add_resident_mark(person=roll["gu"], kind="disabled", value="精神二级", by=SYSTEM, now=NOON).value == "精神二级"
+    )
 
 
 def test_she_reads_who_looked_and_who_was_given_what(roll, world, worker):
     shen, now = roll["shen91"], at(2027, 3, 1)
     worker.post(f"/desk/people/{shen.uuid}/number/show/")
     for person, recipient in ((shen, "区民政局"), (roll["wu"], "区残联")):
-        log_handover([person], recipient=recipient, purpose="发补贴", columns=["姓名"], viewer=world.worker, now=now)
-    issued, her = access.issue_card(shen, by=SYSTEM, now=now), Client()
+        log_data_handover(
+            [person], recipient=recipient, purpose="发补贴", columns=["姓名"], viewer=world.worker, now=now
+        )
+    issued, her = access.issue_neighbour_card(shen, by=SYSTEM, now=now), Client()
     her.post("/card/", {"number": issued.card.number, "pin": issued.pin})
     page = her.get("/in/looks/").text
     assert "看了身份证号，为了办事时核对身份" in page
@@ -176,11 +186,11 @@ def test_she_reads_who_looked_and_who_was_given_what(roll, world, worker):
 
 
 def test_marks_go_two_years_after_their_end_or_their_missed_check_and_handovers_after_three(roll):
-    log_handover([roll["lu"]], recipient="区民政局", purpose="发补贴", columns=[], viewer=SYSTEM, now=NOON)
+    log_data_handover([roll["lu"]], recipient="区民政局", purpose="发补贴", columns=[], viewer=SYSTEM, now=NOON)
 
     def run(now):
         for name in ("people.marks", "people.handovers"):
-            retention.step(retention.find(name), now=now)
+            retention.delete_expired_batch(retention.find_retention_category(name), now=now)
         return Mark.objects.count(), Handover.objects.count()
 
     days = [at(2028, 3, 31), at(2028, 4, 1), at(2029, 3, 2), at(2029, 3, 3)]

@@ -5,7 +5,7 @@ from django.utils import translation
 
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person
-from mulin.core.people.queries import meant, search
+from mulin.core.people.queries import get_person_by_typed_name, search_people
 from mulin.core.places.models import Kind
 from mulin.core.refusals import Refusal
 from tests.core.nouns import NOW, build, place, viewer
@@ -59,24 +59,24 @@ WRITTEN = [
 
 def test_name_and_door_as_pages_print_them(town):
     for text, door in WRITTEN:
-        assert meant(text, town.reader) == town.people[door], text
-        assert town.people[door] in search(text, viewer=town.reader), text
+        assert get_person_by_typed_name(text, town.reader) == town.people[door], text
+        assert town.people[door] in search_people(text, viewer=town.reader), text
 
 
 @pytest.mark.parametrize("language", ["zh-hans", "en"])
 def test_what_tells_people_apart_in_the_refusal_can_be_typed(town, language):
     with translation.override(language):
         for person in town.people.values():
-            assert meant(f"{person.name} {person.place.title}", town.reader) == person
-            assert list(search(f"{person.name} {person.place.title}", viewer=town.reader)) == [person]
+            assert get_person_by_typed_name(f"{person.name} {person.place.title}", town.reader) == person
+            assert list(search_people(f"{person.name} {person.place.title}", viewer=town.reader)) == [person]
 
 
 def test_who_is_not_one_person_is_asked_about(town):
     for text in ("王桂芳", "王桂芳 201", "王桂芳 9-201", "王桂芬 3-201", "", "3-201", "，"):
         with pytest.raises(Refusal):
-            meant(text, town.reader)
+            get_person_by_typed_name(text, town.reader)
 
 
 def test_a_door_alone_lists_who_lives_there(town):
     for text in ("3幢201", "三号楼201", "３－２０１", "桂花新村社区 3幢201", "Building 3-201", "3 201"):
-        assert list(search(text, viewer=town.reader)) == [town.people["3-201"]], text
+        assert list(search_people(text, viewer=town.reader)) == [town.people["3-201"]], text

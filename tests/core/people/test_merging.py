@@ -8,8 +8,8 @@ import pytest
 from django.apps import apps
 from django.http import Http404
 
-from mulin.core.access.actions.cards import issue_card, sign_in_by_card
-from mulin.core.access.viewers import viewer_of
+from mulin.core.access.actions.cards import issue_neighbour_card, sign_in_by_card
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions, merging, personal_data, queries
 from mulin.core.people.models import Merge, Person
@@ -42,7 +42,7 @@ def merge(keep, other, by=SYSTEM, **more):
 
 
 def apart(other, by=SYSTEM):
-    return actions.take_apart(merge=Merge.objects.get(other=other), by=by, now=later(hours=1))
+    return actions.unmerge_people(merge=Merge.objects.get(other=other), by=by, now=later(hours=1))
 
 
 def pointing() -> set[str]:
@@ -56,7 +56,7 @@ def pointing() -> set[str]:
 
 
 def test_every_foreign_key_to_a_person_says_what_merging_does():
-    said = [name for part in merging.parts() for name in (*part.moves, *part.stays)]
+    said = [name for part in merging.list_merge_rules() for name in (*part.moves, *part.stays)]
     assert not pointing() - set(said), "say in the package's merging.py whether it moves to the kept record"
     assert not set(said) - pointing(), "a part names a field that points at nobody"
     assert len(said) == len(set(said))
@@ -64,12 +64,12 @@ def test_every_foreign_key_to_a_person_says_what_merging_does():
 
 def test_one_is_left_and_has_what_both_had(town):
     one, two = add(town, phone="13800001234"), add(town, "王桂芬", at=town.at("4-302"), birth_year=1944)
-    actions.give_consent(person=two, purpose="photo", wording="可以", by=SYSTEM, now=NOW)
+    actions.record_consent(person=two, purpose="photo", wording="可以", by=SYSTEM, now=NOW)
     kept = merge(one, two, by=town.secretary, taken=["home"])
     assert [kept.name, kept.phone, kept.birth_year, kept.place.name] == ["王桂芳", "13800001234", 1944, "4幢302"]
     assert list(Person.objects.all()) == [one]
     assert [one.consents.get().wording, two.consents.count()] == ["可以", 0]
-    assert not queries.search("王桂芬", viewer=town.secretary)
+    assert not queries.search_people("王桂芬", viewer=town.secretary)
     entry = Entry.objects.get(verb="people.merged")
     assert str(one.uuid) in entry.payload
     assert str(two.uuid) in entry.payload
@@ -80,9 +80,9 @@ def test_taking_apart_gives_the_same_rows_as_before(town):
     one, two = add(town, phone="13800001234"), add(town, "王桂芬", at=town.at("4-302"), birth_year=1944)
     son = add(town, "王小明")
     for her in (one, two):
-        actions.give_consent(person=her, purpose="photo", wording="可以", by=SYSTEM, now=NOW)
-        actions.delegate(principal=her, delegate=son, purposes=["voice"], starts_on=TODAY, by=SYSTEM, now=NOW)
-        card = issue_card(her, by=SYSTEM, now=NOW, pin="739146")
+        actions.record_consent(person=her, purpose="photo", wording="可以", by=SYSTEM, now=NOW)
+        actions.create_delegation(principal=her, delegate=son, purposes=["voice"], starts_on=TODAY, by=SYSTEM, now=NOW)
+        card = issue_neighbour_card(her, by=SYSTEM, now=NOW, pin="739146")
         sign_in_by_card(card.card, pin="739146", now=NOW)
     actions.withdraw_consent(person=two, purpose="photo", by=SYSTEM, now=later(minutes=1))
     before = everything()
@@ -90,12 +90,12 @@ def test_taking_apart_gives_the_same_rows_as_before(town):
     assert everything() != before
     apart(two)
     assert everything() == before
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_both_cards_open_one_door(town):
     one, two = add(town), add(town, "王桂芬")
-    cards = [issue_card(her, by=SYSTEM, now=NOW, pin="739146").card for her in (one, two)]
+    cards = [issue_neighbour_card(her, by=SYSTEM, now=NOW, pin="739146").card for her in (one, two)]
     old = [sign_in_by_card(card, pin="739146", now=NOW) for card in cards]
     merge(one, two)
     for card in cards:
@@ -103,7 +103,7 @@ def test_both_cards_open_one_door(town):
         assert sign_in_by_card(card, pin="739146", now=NOW) == old[0]
     old[1].refresh_from_db()
     assert not old[1].is_active
-    assert viewer_of(old[1], today=TODAY).person == str(one.uuid)
+    assert build_login_viewer(old[1], today=TODAY).person == str(one.uuid)
 
 
 def test_who_may(town):
@@ -122,7 +122,7 @@ def test_what_cannot_be_merged_is_said(town):
     one, two, three = add(town), add(town, "王桂芬"), add(town, "王桂花")
     with pytest.raises(Refusal, match="同一份登记"):
         merge(one, one)
-    actions.delegate(principal=one, delegate=three, purposes=["voice"], starts_on=TODAY, by=SYSTEM, now=NOW)
+    actions.create_delegation(principal=one, delegate=three, purposes=["voice"], starts_on=TODAY, by=SYSTEM, now=NOW)
     with pytest.raises(Refusal, match="委托"):
         merge(one, three)
     merge(one, two)
@@ -134,12 +134,12 @@ def test_what_cannot_be_merged_is_said(town):
 
 def test_a_chain_is_taken_apart_in_turn(town):
     one, two, three = (add(town, name) for name in ("王桂芳", "王桂芬", "王桂花"))
-    actions.give_consent(person=three, purpose="photo", wording="可以", by=SYSTEM, now=NOW)
+    actions.record_consent(person=three, purpose="photo", wording="可以", by=SYSTEM, now=NOW)
     before = everything()
     merge(two, three)
     merge(one, two)
     assert one.consents.count() == 1
-    assert {row.pk for row in personal_data.records_of(one)} == {one.pk, two.pk, three.pk}
+    assert {row.pk for row in personal_data.list_records_of_person(one)} == {one.pk, two.pk, three.pk}
     with pytest.raises(Refusal, match="先把后来的分开"):
         apart(three)
     apart(two)
@@ -150,8 +150,8 @@ def test_a_chain_is_taken_apart_in_turn(town):
 def test_what_came_since_stays_with_the_kept_record(town):
     one, two = add(town), add(town, "王桂芬", phone="13800001234")
     merge(one, two)
-    actions.give_consent(person=one, purpose="photo", wording="可以", by=SYSTEM, now=NOW)
-    actions.edit_person(person=one, name="王桂芳", phone="13900001234", birth_year=None, by=SYSTEM, now=NOW)
+    actions.record_consent(person=one, purpose="photo", wording="可以", by=SYSTEM, now=NOW)
+    actions.update_person(person=one, name="王桂芳", phone="13900001234", birth_year=None, by=SYSTEM, now=NOW)
     apart(two)
     one.refresh_from_db()
     assert [one.phone, two.phone] == ["13900001234", "13800001234"]
@@ -160,16 +160,16 @@ def test_what_came_since_stays_with_the_kept_record(town):
 
 def test_her_copy_holds_both_and_erasure_forgets_both(town):
     one, two = add(town), add(town, "王桂芬")
-    wish = actions.ask(person=two, kind="erasure", proof="identity", by=town.secretary, now=NOW)
+    wish = actions.create_data_request(person=two, kind="erasure", proof="identity", by=town.secretary, now=NOW)
     with pytest.raises(Refusal, match="删除资料"):
         merge(one, two)
-    actions.refuse(request=wish, reason="先并起来", by=town.secretary, now=NOW)
+    actions.refuse_data_request(request=wish, reason="先并起来", by=town.secretary, now=NOW)
     merge(one, two)
-    text = str([row.text for part in personal_data.everything(one) for row in part.rows])
+    text = str([row.text for part in personal_data.collect_personal_data(one) for row in part.rows])
     assert "王桂芳" in text
     assert "王桂芬" in text
-    wish = actions.ask(person=one, kind="erasure", proof="identity", by=town.secretary, now=NOW)
-    actions.erase(request=wish, by=SYSTEM, now=NOW)
+    wish = actions.create_data_request(person=one, kind="erasure", proof="identity", by=town.secretary, now=NOW)
+    actions.grant_erasure_request(request=wish, by=SYSTEM, now=NOW)
     assert not Person.records.exists()
     assert not Merge.objects.exists()
     with pytest.raises(Http404):
@@ -196,9 +196,9 @@ def test_with_two_homes_both_communities_find_her(town):
     assert "编辑档案" not in page
     assert keep.name in passer.get("/desk/people/").content.decode()
     here = viewer("worker", town.yx)
-    found = actions.find_or_add(name="王桂芳", place=there, by=here, now=NOW)
+    found = actions.find_or_add_person(name="王桂芳", place=there, by=here, now=NOW)
     assert (found.person, found.added) == (keep, False)
-    assert queries.same_name("王桂芳", town.gh.path).get() == keep
+    assert queries.list_residents_by_name("王桂芳", town.gh.path).get() == keep
     third = add(town, at=town.at("4-302"))
     merge(third, keep)
     assert passer.get(f"/desk/people/{third.uuid}/").status_code == 200, "her second home goes with her"

@@ -65,7 +65,7 @@ def test_she_may_live_at_both_addresses(town):
 
 def test_what_is_refused_is_said_and_the_choice_stays(town, worker):
     one, two = add(town, phone="110"), add(town, "王桂芬", phone="119")
-    actions.delegate(principal=one, delegate=two, purposes=["voice"], starts_on=NOW.date(), by=SYSTEM, now=NOW)
+    actions.create_delegation(principal=one, delegate=two, purposes=["voice"], starts_on=NOW.date(), by=SYSTEM, now=NOW)
     answer = worker.post(f"{LIST}{one.uuid}/same/", {"other": two.uuid, "name": "other", "phone": "own"})
     assert answer.status_code == 422
     body = answer.content.decode()
@@ -117,11 +117,11 @@ def test_who_shares_a_telephone_comes_first_and_the_answered_make_room(town, mon
         add(town, name, birth_year=1950, phone="138 0000 1234" if name == "蔡明" else "", at=town.at("4-302"))
     shown = []
     for _name in names:
-        [(one, other)] = doubles.doubles(town.worker)
+        [(one, other)] = doubles.list_duplicate_pairs(town.worker)
         shown.append(one.name)
-        actions.say_different(one=one, other=other, by=town.worker, now=NOW)
+        actions.record_not_duplicates(one=one, other=other, by=town.worker, now=NOW)
     assert shown == ["蔡明", "安心", "柏青"]
-    assert doubles.doubles(town.worker) == []
+    assert doubles.list_duplicate_pairs(town.worker) == []
 
 
 def test_one_number_written_in_two_ways_is_no_question(town, worker):

@@ -8,11 +8,11 @@ from django.utils import timezone
 from mulin.core.access.models import Look
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions, encryption, erasing, personal_data
-from mulin.core.people.actions.marks import add_mark
-from mulin.core.people.actions.particulars import edit_particulars, set_identity_number
-from mulin.core.people.doubles import doubles
-from mulin.core.people.handovers import list_handovers, log_handover
-from mulin.core.people.identity_numbers import list_under_former_keys
+from mulin.core.people.actions.marks import add_resident_mark
+from mulin.core.people.actions.particulars import set_identity_number, update_particulars
+from mulin.core.people.doubles import list_duplicate_pairs
+from mulin.core.people.handovers import list_data_handovers, log_data_handover
+from mulin.core.people.identity_numbers import list_numbers_under_old_keys
 from mulin.core.people.models import Handover, IdentityNumber, Mark, Merge, Person
 from mulin.core.refusals import Refusal
 from mulin.project.checking import database
@@ -47,7 +47,7 @@ def url(person, rest=""):
 
 def read_number(person):
     row = IdentityNumber.objects.filter(person=person).first()
-    return row and encryption.decrypt(row)
+    return row and encryption.decrypt_identity_number(row)
 
 
 def test_the_number_is_shown_only_on_a_press_which_is_logged(roll, worker):
@@ -118,8 +118,10 @@ def test_particulars_are_edited_and_a_day_against_the_number_is_asked_about(roll
 
 
 def test_another_year_of_birth_drops_the_day_and_the_same_year_keeps_it(roll):
-    assert actions.edit_person(person=roll["lu"], name="陆阿根", birth_year=1946, **HOW).birth_date == date(1946, 6, 30)
-    edited = actions.edit_person(person=roll["lu"], name="陆阿根", birth_year=1945, **HOW)
+    assert actions.update_person(person=roll["lu"], name="陆阿根", birth_year=1946, **HOW).birth_date == date(
+        1946, 6, 30
+    )
+    edited = actions.update_person(person=roll["lu"], name="陆阿根", birth_year=1945, **HOW)
     assert (edited.birth_year, edited.birth_date) == (1945, None)
 
 
@@ -131,10 +133,10 @@ def test_two_different_numbers_forbid_a_merge(roll):
 
 def test_a_merge_carries_everything_over_and_can_be_taken_back(roll, world):
     wu = roll["wu"]
-    edit_particulars(person=wu, values={"ethnicity": "回族", "hukou_address": "六组"}, **HOW)
-    log_handover([wu], recipient="区残联", purpose="核发补贴", columns=["姓名"], viewer=SYSTEM, now=NOON)
+    update_particulars(person=wu, values={"ethnicity": "回族", "hukou_address": "六组"}, **HOW)
+    log_data_handover([wu], recipient="区残联", purpose="核发补贴", columns=["姓名"], viewer=SYSTEM, now=NOON)
     twin = actions.add_person(name="吴月娥", place=world.door, birth_year=1943, **HOW)
-    add_mark(person=twin, kind="disabled", **HOW)
+    add_resident_mark(person=twin, kind="disabled", **HOW)
 
     def read(person):
         row = Person.records.get(pk=person.pk)
@@ -146,14 +148,14 @@ def test_a_merge_carries_everything_over_and_can_be_taken_back(roll, world):
             row.hukou_address,
             read_number(row),
             marks,
-            len(list_handovers(row)),
+            len(list_data_handovers(row)),
         )
 
     before = read(twin), read(wu)
     actions.merge_people(keep=twin, other=wu, **HOW)
     marks = [("dibao", ""), ("disabled", "二级")]
     assert read(twin) == (date(1943, 1, 20), "female", "回族", "六组", "990101194301200620", marks, 1)
-    actions.take_apart(merge=Merge.objects.get(), **HOW)
+    actions.unmerge_people(merge=Merge.objects.get(), **HOW)
     assert (read(twin), read(wu)) == before
 
 
@@ -161,15 +163,18 @@ def test_numbers_decide_who_is_a_possible_duplicate(roll, world):
     elsewhere = actions.add_person(name="沈桂瑛", place=world.yx, **HOW)
     set_identity_number(person=elsewhere, number=SHEN, **HOW)
     namesake = actions.add_person(name="沈桂英", place=roll["shen91"].place, birth_year=1935, **HOW)
-    assert doubles(world.clerk) == [(roll["shen91"], elsewhere), (roll["shen91"], namesake)]
+    assert list_duplicate_pairs(world.clerk) == [(roll["shen91"], elsewhere), (roll["shen91"], namesake)]
     set_identity_number(person=namesake, number=OTHER, **HOW)
-    assert (doubles(world.clerk), doubles(world.worker)) == ([(roll["shen91"], elsewhere)], [])
+    assert (list_duplicate_pairs(world.clerk), list_duplicate_pairs(world.worker)) == (
+        [(roll["shen91"], elsewhere)],
+        [],
+    )
 
 
 def test_her_copy_has_all_of_it_and_her_erasure_leaves_only_the_count_of_a_handover(roll):
-    wu = edit_particulars(person=roll["wu"], values={"ethnicity": "回族", "hukou_kind": "rural"}, **HOW)
-    log_handover([wu], recipient="区残联", purpose="核发补贴", columns=["姓名"], viewer=SYSTEM, now=NOON)
-    assert {(row.what, row.text) for part in personal_data.everything(wu) for row in part.rows} >= {
+    wu = update_particulars(person=roll["wu"], values={"ethnicity": "回族", "hukou_kind": "rural"}, **HOW)
+    log_data_handover([wu], recipient="区残联", purpose="核发补贴", columns=["姓名"], viewer=SYSTEM, now=NOON)
+    assert {(row.what, row.text) for part in personal_data.collect_personal_data(wu) for row in part.rows} >= {
         ("出生日期", "1943-01-20"),
         ("性别", "女"),
         ("与户主关系", "配偶"),
@@ -179,7 +184,7 @@ def test_her_copy_has_all_of_it_and_her_erasure_leaves_only_the_count_of_a_hando
         ("登记的情况", "残疾 · 二级"),
         ("交给别的单位", "交给了区残联，用于核发补贴。内容：姓名"),
     }
-    erasing.forget(person=wu, **HOW)
+    erasing.erase_person(person=wu, **HOW)
     assert (read_number(wu), Mark.objects.filter(person=wu.pk).count()) == (None, 0)
     assert [(row.count, row.subjects.count()) for row in Handover.objects.all()] == [(1, 0)]
 
@@ -190,7 +195,7 @@ def find_key_findings():
 
 def test_the_tick_brings_numbers_under_a_new_key(roll, settings):
     settings.SECRET_KEY, settings.SECRET_KEY_FALLBACKS = "a new one " * 6, [settings.SECRET_KEY]
-    assert (list_under_former_keys().count(), find_key_findings()) == (11, ["identity-renewal"])
+    assert (list_numbers_under_old_keys().count(), find_key_findings()) == (11, ["identity-renewal"])
     tick(timezone.now())
     settings.SECRET_KEY_FALLBACKS = []
     assert (read_number(roll["shen91"]), find_key_findings()) == (SHEN, [])

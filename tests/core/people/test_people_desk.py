@@ -70,8 +70,10 @@ def test_a_person_page_asks_the_same_few_questions(town, worker, rows):
     wang = add(town)
     other = add(town, "女儿")
     for number in range(rows):
-        actions.give_consent(person=wang, purpose="photo", wording=f"第{number}句", by=SYSTEM, now=NOW)
-        actions.delegate(principal=wang, delegate=other, purposes=["voice"], starts_on=TODAY, by=SYSTEM, now=NOW)
+        actions.record_consent(person=wang, purpose="photo", wording=f"第{number}句", by=SYSTEM, now=NOW)
+        actions.create_delegation(
+            principal=wang, delegate=other, purposes=["voice"], starts_on=TODAY, by=SYSTEM, now=NOW
+        )
     with no_query_per_row():
         worker.get(f"{LIST}{wang.uuid}/")
 
@@ -132,7 +134,7 @@ def test_a_form_refused_for_another_reason_still_meets_the_colleagues_change(tow
     wang = add(town)
     address = f"{LIST}{wang.uuid}/left/"
     first = based_on(worker.get(address))
-    actions.edit_person(person=wang, name="王桂英", by=SYSTEM, now=NOW)
+    actions.update_person(person=wang, name="王桂英", by=SYSTEM, now=NOW)
     own_community = worker.get(address).context["form"].fields["to"].prepare_value(town.gh)
     refused = worker.post(address, {"on": "2026-01-05", "to": own_community, "based_on": first})
     assert "档案就在这个社区" in refused.text
@@ -144,7 +146,7 @@ def test_the_version_on_her_record_guards_the_forms_that_change_it(town, worker)
     wang = add(town)
     record = f"{LIST}{wang.uuid}/"
     seen = based_on(worker.get(record))
-    actions.edit_person(person=wang, name="王桂英", by=SYSTEM, now=NOW)
+    actions.update_person(person=wang, name="王桂英", by=SYSTEM, now=NOW)
     assert "有人改过这一位的登记" in worker.post(f"{record}left/", {"on": "2026-01-05", "based_on": seen}).text
     current = based_on(worker.get(record))
     assert worker.post(f"{record}left/", {"on": "2026-01-05", "based_on": current}).status_code == 302
@@ -192,7 +194,7 @@ def test_consent_at_the_counter(town, worker):
     assert worker.post(f"{address}consent/", {"purpose": "photo", "wording": ""}).status_code == 422
     assert worker.post(f"{address}consent/", {"purpose": "photo", "wording": "同意登照片"}).status_code == 302
     assert "同意登照片" in worker.get(address).content.decode()
-    actions.give_consent(person=wang, purpose="photo", subject="GH-2", wording="这一张", by=SYSTEM, now=NOW)
+    actions.record_consent(person=wang, purpose="photo", subject="GH-2", wording="这一张", by=SYSTEM, now=NOW)
     worker.post(f"{address}withdraw/", {"purpose": "photo", "subject": "GH-2"})
     assert Consent.objects.get(withdrawn_at=None).subject == "", "she took back one, not all"
     worker.post(f"{address}withdraw/", {"purpose": "photo", "subject": ""})

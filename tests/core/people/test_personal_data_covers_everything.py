@@ -145,7 +145,7 @@ def labels() -> set[str]:
 
 
 def covered() -> set[str]:
-    return {label for holding in personal_data.every() for label in holding.covers}
+    return {label for holding in personal_data.list_personal_data_stores() for label in holding.covers}
 
 
 def test_every_model_is_covered_or_has_a_reason() -> None:
@@ -172,7 +172,7 @@ def test_whatever_points_at_a_person_is_covered() -> None:
 
 
 def test_the_person_herself_goes_last_and_every_part_has_a_title() -> None:
-    ranks = {holding.name: holding.rank for holding in personal_data.every()}
+    ranks = {holding.name: holding.rank for holding in personal_data.list_personal_data_stores()}
     assert max(ranks, key=lambda name: ranks[name]) == "people"
     assert len(ranks) == len(set(ranks.values())), "two parts of the same rank have no order"
-    assert all(str(holding.title) for holding in personal_data.every())
+    assert all(str(holding.title) for holding in personal_data.list_personal_data_stores())

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from mulin.core.people.phone import clean, digits, mask
+from mulin.core.people.phone import clean_phone_number, extract_phone_digits, mask_phone
 from mulin.core.refusals import Refusal
 
 
@@ -30,8 +30,8 @@ from mulin.core.refusals import Refusal
     ],
 )
 def test_numbers_as_people_write_them(text: str, kept: str) -> None:
-    assert clean(text) == kept
-    assert clean(kept) == kept
+    assert clean_phone_number(text) == kept
+    assert clean_phone_number(kept) == kept
 
 
 @pytest.mark.parametrize(
@@ -52,19 +52,23 @@ def test_numbers_as_people_write_them(text: str, kept: str) -> None:
 )
 def test_what_is_no_single_number_is_asked_about(text: str, why: str) -> None:
     with pytest.raises(Refusal, match=why):
-        clean(text)
+        clean_phone_number(text)
 
 
 @example("13800000086")
 @example("13800861900")
 @given(st.integers(13_000_000_000, 19_999_999_999).map(str))
 def test_every_mobile_number_is_one(number: str) -> None:
-    assert clean(number) == digits(number) == digits(f"+86 {number}") == number
+    assert clean_phone_number(number) == extract_phone_digits(number) == extract_phone_digits(f"+86 {number}") == number
 
 
 def test_the_country_code_makes_no_other_number() -> None:
-    assert digits("+86 138-0000-1234") == digits("0086 13800001234") == digits("13800001234")
-    assert mask("+86 138-0000-1234") == "138****1234"
+    assert (
+        extract_phone_digits("+86 138-0000-1234")
+        == extract_phone_digits("0086 13800001234")
+        == extract_phone_digits("13800001234")
+    )
+    assert mask_phone("+86 138-0000-1234") == "138****1234"
 
 
 @pytest.mark.parametrize(
@@ -84,7 +88,7 @@ def test_the_country_code_makes_no_other_number() -> None:
     ],
 )
 def test_numbers_that_can_exist(text: str, kept: str) -> None:
-    assert clean(text) == kept
+    assert clean_phone_number(text) == kept
 
 
 @pytest.mark.parametrize(
@@ -100,10 +104,10 @@ def test_numbers_that_can_exist(text: str, kept: str) -> None:
 )
 def test_numbers_that_no_network_has_are_refused(text: str, why: str) -> None:
     with pytest.raises(Refusal, match=why):
-        clean(text)
+        clean_phone_number(text)
 
 
 def test_a_number_that_is_stored_already_is_not_checked_again() -> None:
-    assert clean("0571-1", stored={"0571-1"}) == "0571-1"
+    assert clean_phone_number("0571-1", stored={"0571-1"}) == "0571-1"
     with pytest.raises(Refusal):
-        clean("0571-2", stored={"0571-1"})
+        clean_phone_number("0571-2", stored={"0571-1"})

@@ -36,7 +36,7 @@ from tests.access.town import NOW
         moved away                  moved_away
         any other                   NOBODY
     """,
-    herself=lambda viewer: [queries.herself(viewer)],
+    herself=lambda viewer: [queries.get_signed_in_resident(viewer)],
 )
 def test_person(town):
     def merged(*, two_homes):
@@ -60,7 +60,7 @@ def test_person(town):
     may: people.edit
         any     STAFF
     """,
-    households_at=lambda viewer, row: row in queries.households_at(row.door, viewer=viewer),
+    households_at=lambda viewer, row: row in queries.list_households_at_door(row.door, viewer=viewer),
 )
 def test_household(town):
     return {"the resident's": town.resident.household}
@@ -93,7 +93,7 @@ def test_consent_and_delegation(town):
     may: people.erase
         any                 secretary office
     """,
-    requests=queries.requests,
+    requests=queries.list_data_requests,
 )
 def test_data_request(town):
     return {

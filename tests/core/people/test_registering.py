@@ -3,9 +3,16 @@ from datetime import date
 import pytest
 from django.http import Http404
 
-from mulin.core.gate import PASSER_BY, SYSTEM
+from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.people import queries
-from mulin.core.people.actions import add_person, edit_person, find_or_add, mark_left, move, person_version
+from mulin.core.people.actions import (
+    add_person,
+    compute_person_version,
+    find_or_add_person,
+    move_person,
+    record_departure,
+    update_person,
+)
 from mulin.core.people.models import Household, Person
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Changed, Refusal
@@ -26,9 +33,9 @@ def add(town, name="王桂芳", at=None, **more):
 def test_she_lives_in_the_household_of_her_door(town):
     wang, son = add(town), add(town, "王小强")
     assert wang.household == son.household
-    assert queries.household_of(wang, viewer=town.worker) == [wang, son]
-    assert queries.households_at(town.door, viewer=town.worker).get() == wang.household
-    assert not queries.households_at(town.door, viewer=PASSER_BY).exists()
+    assert queries.list_household_members(wang, viewer=town.worker) == [wang, son]
+    assert queries.list_households_at_door(town.door, viewer=town.worker).get() == wang.household
+    assert not queries.list_households_at_door(town.door, viewer=ANONYMOUS).exists()
     assert Entry.objects.count() == 0  # personal data stays out of the register
 
 
@@ -45,7 +52,7 @@ def test_two_households_behind_one_door_are_chosen_by_hand(town):
 def test_names_are_kept_as_they_are_written(town, name):
     add(town, name)
     assert Person.objects.get().name == name
-    assert [row.person.name for row in queries.candidates(name, "BG/GH/", viewer=town.worker)] == [name]
+    assert [row.person.name for row in queries.list_visible_namesakes(name, "BG/GH/", viewer=town.worker)] == [name]
 
 
 @pytest.mark.parametrize("name", ["", "   ", "长" * 121, "长" * 500, "·"])
@@ -76,7 +83,7 @@ def test_who_may_register(town):
     with pytest.raises(Http404):
         add_person(name="某人", place=town.door, by=town.stranger, now=NOW)
     with pytest.raises(Http404):
-        find_or_add(name="某人", place=town.door, by=PASSER_BY, now=NOW)
+        find_or_add_person(name="某人", place=town.door, by=ANONYMOUS, now=NOW)
 
 
 def test_the_same_token_registers_once(town):
@@ -85,77 +92,77 @@ def test_the_same_token_registers_once(town):
 
 
 def test_find_or_add_knows_her_at_her_door(town):
-    first = find_or_add(name="王桂芳", place=town.door, by=town.worker, now=NOW)
-    again = find_or_add(name="王 桂芳", place=town.door, by=town.worker, now=NOW)
+    first = find_or_add_person(name="王桂芳", place=town.door, by=town.worker, now=NOW)
+    again = find_or_add_person(name="王 桂芳", place=town.door, by=town.worker, now=NOW)
     assert first.added
     assert (again.person, again.added) == (first.person, False)
 
 
 def test_the_same_name_behind_another_door_is_asked_about(town):
     wang = add(town, birth_year=1944, phone="138 0000 1234")
-    found = find_or_add(name="王桂芳", place=town.at("4-1"), by=town.worker, now=NOW)
+    found = find_or_add_person(name="王桂芳", place=town.at("4-1"), by=town.worker, now=NOW)
     assert found.person is None
     assert [(row.person, row.door, row.birth_year, row.phone) for row in found.candidates] == [
         (wang, "3幢201", 1944, "138****1234")
     ]
-    other = find_or_add(name="王桂芳", place=town.at("4-1"), by=town.worker, now=NOW, another=True)
+    other = find_or_add_person(name="王桂芳", place=town.at("4-1"), by=town.worker, now=NOW, another=True)
     assert other.added
     assert other.person != wang
 
 
 def test_another_year_of_birth_is_another_person(town):
     add(town, birth_year=1944)
-    found = find_or_add(name="王桂芳", place=town.door, birth_year=1971, by=town.worker, now=NOW)
+    found = find_or_add_person(name="王桂芳", place=town.door, birth_year=1971, by=town.worker, now=NOW)
     assert found.added
 
 
 def test_the_telephone_tells_who_it_is(town):
     wang = add(town, phone="13800001234")
-    found = find_or_add(name="王桂芳", place=town.gh, phone="138-0000-1234", by=town.worker, now=NOW)
+    found = find_or_add_person(name="王桂芳", place=town.gh, phone="138-0000-1234", by=town.worker, now=NOW)
     assert found.person == wang
 
 
 def test_two_of_one_name_behind_one_door(town):
     old, young = add(town, birth_year=1944), add(town, birth_year=1980)
-    found = find_or_add(name="王桂芳", place=town.door, by=town.worker, now=NOW)
+    found = find_or_add_person(name="王桂芳", place=town.door, by=town.worker, now=NOW)
     assert [row.person for row in found.candidates] == [old, young]
 
 
 def test_another_community_is_not_asked_about(town):
     add(town)
-    assert find_or_add(name="王桂芳", place=town.yx, by=SYSTEM, now=NOW).added
+    assert find_or_add_person(name="王桂芳", place=town.yx, by=SYSTEM, now=NOW).added
 
 
 def test_moving_takes_the_household_along(town):
     wang = add(town)
     to = town.at("4-302")
-    moved = move(person=wang, to=to, by=town.worker, now=NOW)
+    moved = move_person(person=wang, to=to, by=town.worker, now=NOW)
     assert (moved.place, moved.place_path, moved.household.door) == (to, "BG/GH/4/302/", to)
     for there, by in ((town.yx, town.stranger), (town.at("6-1", town.yx), town.worker)):
         with pytest.raises(Http404):
-            move(person=wang, to=there, by=by, now=NOW)
-    handed = move(person=wang, to=town.yx, by=town.worker, now=NOW)
+            move_person(person=wang, to=there, by=by, now=NOW)
+    handed = move_person(person=wang, to=town.yx, by=town.worker, now=NOW)
     assert (handed.place_path, handed.household) == (town.yx.path, None)
 
 
 def test_who_left_is_found_no_more_and_may_come_back(town):
     wang = add(town)
-    mark_left(person=wang, on=date(2026, 11, 1), by=town.worker, now=NOW)
-    assert not queries.search("王", viewer=town.worker).exists()
-    assert queries.living(date(2026, 10, 31)).get() == wang
-    move(person=wang, to=town.door, by=town.worker, now=NOW)
-    assert queries.search("王", viewer=town.worker).get() == wang
+    record_departure(person=wang, on=date(2026, 11, 1), by=town.worker, now=NOW)
+    assert not queries.search_people("王", viewer=town.worker).exists()
+    assert queries.list_current_residents(date(2026, 10, 31)).get() == wang
+    move_person(person=wang, to=town.door, by=town.worker, now=NOW)
+    assert queries.search_people("王", viewer=town.worker).get() == wang
     for day in (date(1899, 1, 1), date(2026, 11, 25), date(2999, 1, 1)):
         with pytest.raises(Refusal):
-            mark_left(person=wang, on=day, by=town.worker, now=NOW)
+            record_departure(person=wang, on=day, by=town.worker, now=NOW)
 
 
 def test_an_edit_tells_when_somebody_was_faster(town):
     wang = add(town)
-    before = person_version(wang)
-    edit_person(person=wang, name="王桂英", phone="110", by=town.worker, now=NOW, based_on=before)
+    before = compute_person_version(wang)
+    update_person(person=wang, name="王桂英", phone="110", by=town.worker, now=NOW, based_on=before)
     with pytest.raises(Changed):
-        edit_person(person=wang, name="王桂香", by=town.worker, now=NOW, based_on=before)
+        update_person(person=wang, name="王桂香", by=town.worker, now=NOW, based_on=before)
     row = Person.objects.get()
     assert (row.name, row.name_key, row.phone) == ("王桂英", "王桂英", "110")
 
@@ -164,17 +171,17 @@ def test_an_edit_tells_when_somebody_was_faster(town):
 def test_searching_by_name_and_door(town, text):
     wang = add(town)
     add(town, "李四", at=town.at("4-101"))
-    assert queries.search(text, viewer=town.worker).get() == wang
+    assert queries.search_people(text, viewer=town.worker).get() == wang
 
 
 @pytest.mark.parametrize("text", ["赵", "9-201", "··", "%", "王_"])
 def test_searching_for_what_is_not_there(town, text):
     add(town)
-    assert not queries.search(text, viewer=town.worker).exists()
+    assert not queries.search_people(text, viewer=town.worker).exists()
 
 
 def test_search_stays_within_the_viewers_place(town):
     add(town)
-    assert not queries.search("王", viewer=town.stranger).exists()
-    assert not queries.search("王", viewer=PASSER_BY).exists()
-    assert queries.candidates("王桂芳", "BG/GH/", viewer=town.stranger) == []
+    assert not queries.search_people("王", viewer=town.stranger).exists()
+    assert not queries.search_people("王", viewer=ANONYMOUS).exists()
+    assert queries.list_visible_namesakes("王桂芳", "BG/GH/", viewer=town.stranger) == []

@@ -12,7 +12,7 @@ from django.utils import timezone
 from mulin.core.access.models import Look, SavedView
 from mulin.core.people.facts import Selection
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.core.nouns import client
 from tests.grids import build_grids
 from tests.queries import no_query_per_row
@@ -47,7 +47,7 @@ def list_names(browser: Client, query: str) -> list[str]:
 
 
 def test_who_turns_80_next_month_is_one_tab(roll: Roll, worker: Client) -> None:
-    next_month = local_day(timezone.now()).replace(day=1) + timedelta(days=32)
+    next_month = to_local_date(timezone.now()).replace(day=1) + timedelta(days=32)
     born = date(next_month.year - 80, next_month.month, 15)
     Person.objects.update(birth_date=date(1990, 1, 1), birth_year=1990)
     Person.objects.filter(pk=roll["gu"].pk).update(birth_date=born, birth_year=born.year)

@@ -7,9 +7,13 @@ import pytest
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Look
 from mulin.core.gate import Grant, Viewer
-from mulin.core.people.handovers import describe_handover, list_handovers, log_handover
-from mulin.core.people.identity_numbers import list_unreadable, match_numbers, read_numbers
-from mulin.core.people.marks import has_mark, read_marks
+from mulin.core.people.handovers import describe_handover, list_data_handovers, log_data_handover
+from mulin.core.people.identity_numbers import (
+    find_people_by_identity_numbers,
+    list_undecryptable_numbers,
+    read_identity_numbers,
+)
+from mulin.core.people.marks import build_mark_subquery, read_resident_marks
 from mulin.core.people.models import IdentityNumber, Person
 from mulin.core.refusals import Refusal
 from tests import world as worlds
@@ -31,51 +35,55 @@ def roll(world):
 
 def test_numbers_are_read_for_her_own_community_and_each_look_is_logged(world, roll):
     people = [roll["shen91"], roll["jiang"], roll["xu"]]
-    assert read_numbers(people, viewer=world.worker, purpose="填表", now=NOON) == {people[0].pk: "990101193503080124"}
+    assert read_identity_numbers(people, viewer=world.worker, purpose="填表", now=NOON) == {
+        people[0].pk: "990101193503080124"
+    }
     assert {(row.subject, row.field) for row in Look.objects.all()} == {(one.uuid, "identity") for one in people[:2]}
 
 
 def test_the_administrator_gets_neither_numbers_nor_marks(roll):
     people = list(roll.people.values())
-    assert read_numbers(people, viewer=STEWARD, purpose="填表", now=NOON) == {}
-    assert read_marks(people, viewer=STEWARD, purpose="填表", now=NOON) == {}
-    assert match_numbers(roll.numbers.values(), viewer=STEWARD) == {}
-    assert not Person.objects.filter(has_mark("alone", viewer=STEWARD, on=DAY)).exists()
+    assert read_identity_numbers(people, viewer=STEWARD, purpose="填表", now=NOON) == {}
+    assert read_resident_marks(people, viewer=STEWARD, purpose="填表", now=NOON) == {}
+    assert find_people_by_identity_numbers(roll.numbers.values(), viewer=STEWARD) == {}
+    assert not Person.objects.filter(build_mark_subquery("alone", viewer=STEWARD, on=DAY)).exists()
 
 
 def test_a_mark_holds_until_its_last_day(world, roll):
     def alone(day):
-        return set(Person.objects.filter(has_mark("alone", viewer=world.worker, on=day), left_on=None))
+        return set(Person.objects.filter(build_mark_subquery("alone", viewer=world.worker, on=day), left_on=None))
 
     assert alone(date(2026, 3, 31)) == {roll["shen91"], roll["shen68"], roll["jiang"]}
     assert alone(date(2026, 4, 1)) == {roll["shen91"], roll["shen68"]}
-    found = read_marks([roll["wu"], roll["jiang"]], viewer=world.worker, purpose="填表", now=NOON, on=DAY)
+    found = read_resident_marks([roll["wu"], roll["jiang"]], viewer=world.worker, purpose="填表", now=NOON, on=DAY)
     assert {kind: mark.value for kind, mark in found[roll["wu"].pk].items()} == {"dibao": "", "disabled": "二级"}
     assert found[roll["jiang"].pk] == {}
 
 
 def test_numbers_are_read_and_matched_under_a_former_key_and_not_without_it(world, roll, settings):
     def read():
-        return read_numbers([roll["lu"]], viewer=world.worker, purpose="填表", now=NOON)[roll["lu"].pk]
+        return read_identity_numbers([roll["lu"]], viewer=world.worker, purpose="填表", now=NOON)[roll["lu"].pk]
 
     settings.SECRET_KEY, settings.SECRET_KEY_FALLBACKS = "a new one " * 6, [settings.SECRET_KEY]
     assert read() == "990101194606300315"
-    assert match_numbers(["990101194606300315"], viewer=world.worker) == {"990101194606300315": [roll["lu"].pk]}
+    assert find_people_by_identity_numbers(["990101194606300315"], viewer=world.worker) == {
+        "990101194606300315": [roll["lu"].pk]
+    }
     settings.SECRET_KEY_FALLBACKS = []
-    assert (read(), list_unreadable().count()) == (None, 11)
+    assert (read(), list_undecryptable_numbers().count()) == (None, 11)
 
 
 def test_a_ciphertext_copied_into_another_row_is_not_read(world, roll):
     IdentityNumber.objects.filter(person=roll["gu"]).update(ciphertext=roll["lu"].identity_number.ciphertext)
-    assert read_numbers([roll["gu"]], viewer=world.worker, purpose="填表", now=NOON) == {roll["gu"].pk: None}
+    assert read_identity_numbers([roll["gu"]], viewer=world.worker, purpose="填表", now=NOON) == {roll["gu"].pk: None}
 
 
 def test_a_handover_is_kept_for_each_person_in_it(world, roll):
     said = {"purpose": "发高龄津贴", "columns": ["姓名", "身份证号"], "viewer": world.worker, "now": NOON}
     with pytest.raises(Refusal, match="哪个单位"):
-        log_handover([roll["lu"]], recipient=" ", **said)
-    log_handover([roll["lu"], roll["wu"]], recipient="区民政局", **said)
-    assert [describe_handover(row) for row in list_handovers(roll["wu"])] == [
+        log_data_handover([roll["lu"]], recipient=" ", **said)
+    log_data_handover([roll["lu"], roll["wu"]], recipient="区民政局", **said)
+    assert [describe_handover(row) for row in list_data_handovers(roll["wu"])] == [
         "交给了区民政局，用于发高龄津贴。内容：姓名、身份证号"
     ]
-    assert not list_handovers(roll["gu"])
+    assert not list_data_handovers(roll["gu"])

@@ -15,12 +15,12 @@ EDITOR = "places.edit"
 @who_may(
     {
         actions.add_place: EDITOR,
-        actions.rename: EDITOR,
-        actions.place_on_map: EDITOR,
-        actions.door: "people.edit",
-        many.add_doors: "people.edit",
-        many.add_places: EDITOR,
-        mistaken.remove_places: EDITOR,
+        actions.rename_place: EDITOR,
+        actions.set_place_location: EDITOR,
+        actions.get_or_create_door: "people.edit",
+        many.bulk_create_doors: "people.edit",
+        many.bulk_create_places: EDITOR,
+        mistaken.delete_unused_places: EDITOR,
     }
 )
 def test_buildings_and_doors(s: Scene) -> None:
@@ -35,25 +35,25 @@ def test_buildings_and_doors(s: Scene) -> None:
         allowed="places.edit at street",
         by=s.clerk,
     )
-    do(actions.rename, place=building, name="七号楼")
-    do(actions.place_on_map, place=building, lat_e7=302500000, lon_e7=1201500000)
-    door = do(actions.door, community=community, text="7-101", by=s.worker)
-    do(many.add_doors, wanted=[(building, Address("7", "102"))], by=s.worker)
-    do(many.add_places, rows=[Place(kind="building", code="8", path=f"{community.path}8/", name="8幢")])
-    do(mistaken.remove_places, places=[door], allowed="places.edit or people.edit")
-    do(mistaken.remove_places, places=[Place.objects.get(code="8")])
+    do(actions.rename_place, place=building, name="七号楼")
+    do(actions.set_place_location, place=building, lat_e7=302500000, lon_e7=1201500000)
+    door = do(actions.get_or_create_door, community=community, text="7-101", by=s.worker)
+    do(many.bulk_create_doors, wanted=[(building, Address("7", "102"))], by=s.worker)
+    do(many.bulk_create_places, rows=[Place(kind="building", code="8", path=f"{community.path}8/", name="8幢")])
+    do(mistaken.delete_unused_places, places=[door], allowed="places.edit or people.edit")
+    do(mistaken.delete_unused_places, places=[Place.objects.get(code="8")])
 
 
 @who_may(
     {
-        listed_grids.assign_listed_homes: "people.edit",
-        listed_grids.restore_listed_link: "people.edit",
-        listed_grids.remove_listed_grids: "people.edit",
+        listed_grids.assign_homes_to_grids: "people.edit",
+        listed_grids.restore_grid_link: "people.edit",
+        listed_grids.remove_imported_grids: "people.edit",
     }
 )
 def test_grids_of_a_list(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
-    (link,) = do(listed_grids.assign_listed_homes, names={s.world.door.path: "第1网格"}).links
+    (link,) = do(listed_grids.assign_homes_to_grids, names={s.world.door.path: "第1网格"}).links
     link.save()
-    do(listed_grids.restore_listed_link, link=link, grid=link.grid_id)
-    do(listed_grids.remove_listed_grids, rows=[link])
+    do(listed_grids.restore_grid_link, link=link, grid=link.grid_id)
+    do(listed_grids.remove_imported_grids, rows=[link])

@@ -27,11 +27,11 @@ def room(name: str, path: str = "BG/GH/", north: int = 0, seats: int | None = No
 
 
 def meeting(world: World, title: str) -> str:
-    return actions.open_meeting(kind="talk", title=title, place=world.gh, by=world.clerk, now=NOON).thread.number
+    return actions.create_meeting(kind="talk", title=title, place=world.gh, by=world.clerk, now=NOON).thread.number
 
 
 def call(world: World, number: str, where: str, at: datetime = EVENING, hours: int | None = None) -> None:
-    actions.call(number=number, starts_at=at, room=where, hours=hours, by=world.clerk, now=NOON)
+    actions.call_meeting(number=number, starts_at=at, room=where, hours=hours, by=world.clerk, now=NOON)
 
 
 def test_a_second_meeting_is_told_who_has_the_room_and_what_is_free() -> None:
@@ -50,16 +50,18 @@ def test_a_meeting_moves_within_its_own_hours_and_frees_the_room_when_cancelled(
     number = meeting(world, "停车")
     call(world, number, hall.name)
     call(world, number, hall.name, EVENING + HOUR)
-    assert [one.starts for one in bookings.taken([hall.pk], NOON, later(days=9))[hall.pk]] == [EVENING + HOUR]
-    actions.cancel(number=number, reason="下雪", by=world.clerk, now=NOON)
-    assert not bookings.taken([hall.pk], NOON, later(days=9))
+    assert [one.starts for one in bookings.group_bookings_by_room([hall.pk], NOON, later(days=9))[hall.pk]] == [
+        EVENING + HOUR
+    ]
+    actions.cancel_meeting(number=number, reason="下雪", by=world.clerk, now=NOON)
+    assert not bookings.group_bookings_by_room([hall.pk], NOON, later(days=9))
 
 
 def test_a_name_means_the_room_of_her_own_community_and_never_a_guess() -> None:
     own = room("活动室")
     room("活动室", "BG/YX/")
-    assert bookings.named("活动室", "BG/GH/", NOON.date()) == own
-    assert bookings.named("活动室", "BG/ZW/", NOON.date()) is None
+    assert bookings.find_room_by_name("活动室", "BG/GH/", NOON.date()) == own
+    assert bookings.find_room_by_name("活动室", "BG/ZW/", NOON.date()) is None
 
 
 def test_of_a_series_only_the_times_that_collide_are_named() -> None:
@@ -67,9 +69,9 @@ def test_of_a_series_only_the_times_that_collide_are_named() -> None:
     room("小屋", seats=8)
     call(world, meeting(world, "停车"), hall.name)
     series = [Booking(hall.pk, EVENING + timedelta(days=day), EVENING + timedelta(days=day) + HOUR) for day in (0, 7)]
-    assert list(bookings.clashes(series)) == series[:1]
+    assert list(bookings.find_booking_conflicts(series)) == series[:1]
     with pytest.raises(Refusal, match="请换个时间或者地方"):
-        bookings.need_free(series, seats=30)
+        bookings.require_rooms_free(series, seats=30)
 
 
 @pytest.mark.django_db(transaction=True)

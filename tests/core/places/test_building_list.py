@@ -25,7 +25,7 @@ def test_buildings_stand_in_walking_order_with_those_who_live_there():
         ("孟秋月", town.at("3-301")),
     ):
         last = actions.add_person(name=name, place=home, by=SYSTEM, now=NOW)
-    actions.mark_left(person=last, by=SYSTEM, now=NOW)
+    actions.record_departure(person=last, by=SYSTEM, now=NOW)
     assert rows(client("worker", town.gh)) == [
         ["3幢", "桂花新村社区", 3, 1, 3],
         ["4幢", "桂花新村社区", 0, 0, 0],

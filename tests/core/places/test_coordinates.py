@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.core.places.coordinates import Coordinates, to_wgs84
+from mulin.core.places.coordinates import CoordinateSystem, convert_to_wgs84
 
 CITIES = {
     "杭州": ((120.1551, 30.2741), (120.15979455878725, 30.27177118376744), (120.16635842837412, 30.277599177429867)),
@@ -15,13 +15,13 @@ CITIES = {
 
 
 @pytest.mark.parametrize("city", CITIES)
-@pytest.mark.parametrize("source", Coordinates)
-def test_a_point_of_a_map_app_comes_to_where_it_is(city: str, source: Coordinates) -> None:
+@pytest.mark.parametrize("source", CoordinateSystem)
+def test_a_point_of_a_map_app_comes_to_where_it_is(city: str, source: CoordinateSystem) -> None:
     true, amap, baidu = CITIES[city]
-    said = {Coordinates.WGS84: true, Coordinates.GCJ02: amap, Coordinates.BD09: baidu}[source]
-    found = to_wgs84(*(round(degrees * 1e7) for degrees in said), source)
+    said = {CoordinateSystem.WGS84: true, CoordinateSystem.GCJ02: amap, CoordinateSystem.BD09: baidu}[source]
+    found = convert_to_wgs84(*(round(degrees * 1e7) for degrees in said), source)
     assert found == pytest.approx([degrees * 1e7 for degrees in true], abs=50)  # half a metre
 
 
 def test_outside_china_no_map_is_shifted() -> None:
-    assert to_wgs84(249384000, 601699000, Coordinates.GCJ02) == (249384000, 601699000)
+    assert convert_to_wgs84(249384000, 601699000, CoordinateSystem.GCJ02) == (249384000, 601699000)

@@ -38,7 +38,7 @@ def test_imported_doors_name_their_buildings_once(tmp_path: Path) -> None:
     import_places(tmp_path)
     import_places(tmp_path)
     assert list_doors() == ["7幢201室", "8幢201室"]
-    assert queries.by_address("BG/LY/", "8幢201室") == Place.objects.get(path="BG/LY/8/201/")
+    assert queries.find_place_by_address("BG/LY/", "8幢201室") == Place.objects.get(path="BG/LY/8/201/")
 
 
 def test_doors_added_or_edited_by_hand_name_their_building(tmp_path: Path) -> None:
@@ -46,13 +46,13 @@ def test_doors_added_or_edited_by_hand_name_their_building(tmp_path: Path) -> No
     building, now = Place.objects.get(path="BG/LY/7/"), timezone.now()
     door = actions.add_place(parent=building, kind=Kind.DOOR, code="202", name="202", by=SYSTEM, now=now)
     assert door.name == "7幢202"
-    assert actions.rename(place=door, name="门卫室", by=SYSTEM, now=now).name == "7幢门卫室"
+    assert actions.rename_place(place=door, name="门卫室", by=SYSTEM, now=now).name == "7幢门卫室"
 
 
 def test_doors_follow_a_renamed_building(tmp_path: Path) -> None:
     import_places(tmp_path)
     for name, door in (("敬老楼", "敬老楼201室"), ("敬老楼东", "敬老楼东201室"), ("敬老楼", "敬老楼201室")):
-        actions.rename(place=Place.objects.get(path="BG/LY/7/"), name=name, by=SYSTEM, now=timezone.now())
+        actions.rename_place(place=Place.objects.get(path="BG/LY/7/"), name=name, by=SYSTEM, now=timezone.now())
         assert list_doors() == [door, "8幢201室"]
     import_places(tmp_path, LIST.replace("8幢", "8号楼"))
     assert list_doors() == ["7幢201室", "8号楼201室"]

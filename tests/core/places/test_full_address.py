@@ -8,7 +8,7 @@ from django.utils import translation
 from mulin.core.people import personal_data
 from mulin.core.people.actions import add_person
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import full_address
+from mulin.core.places.queries import format_full_address
 from tests.core.nouns import NOW, build, place
 
 pytestmark = pytest.mark.django_db
@@ -17,21 +17,21 @@ pytestmark = pytest.mark.django_db
 def test_a_door_names_its_building_once_in_both_languages() -> None:
     town = build()
     Place.objects.filter(pk=town.gh.pk).update(name_en="Guihua Village")
-    assert full_address(Place.objects.get(pk=town.door.pk)) == "桂花新村社区 3幢201"
-    assert full_address(town.gh) == "桂花新村社区"
-    assert full_address(town.street) == town.street.title
+    assert format_full_address(Place.objects.get(pk=town.door.pk)) == "桂花新村社区 3幢201"
+    assert format_full_address(town.gh) == "桂花新村社区"
+    assert format_full_address(town.street) == town.street.title
     with translation.override("en"):
-        assert full_address(Place.objects.get(pk=town.door.pk)) == "Guihua Village Building 3-201"
+        assert format_full_address(Place.objects.get(pk=town.door.pk)) == "Guihua Village Building 3-201"
 
 
 def test_a_name_of_its_own_keeps_what_lies_above() -> None:
     build()
     hall = place(Place.objects.get(path="BG/GH/3/"), Kind.DOOR, "H", "门卫室")
-    assert full_address(hall) == "桂花新村社区 3幢门卫室"
+    assert format_full_address(hall) == "桂花新村社区 3幢门卫室"
 
 
 def test_what_she_reads_about_herself_says_it_so() -> None:
     town = build()
     wang = add_person(name="王桂芳", place=town.door, by=town.worker, now=NOW)
-    said = {row.what: row.text for part in personal_data.everything(wang) for row in part.rows}
+    said = {row.what: row.text for part in personal_data.collect_personal_data(wang) for row in part.rows}
     assert said["住在"] == "桂花新村社区 3幢201"

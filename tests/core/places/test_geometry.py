@@ -2,7 +2,7 @@ import json
 
 import pytest
 
-from mulin.core.places.geometry import clean_shape, contains, e7, read_shape
+from mulin.core.places.geometry import clean_geojson_outline, is_point_in_polygons, parse_degrees, parse_geojson_outline
 from mulin.core.refusals import Refusal
 
 RING = [[0, 0], [10, 0], [10, 10], [0, 10], [0, 0]]
@@ -14,7 +14,7 @@ def shape(*rings):
 
 
 def at(x, y):
-    return e7(str(x), 180), e7(str(y), 90)
+    return parse_degrees(str(x), 180), parse_degrees(str(y), 90)
 
 
 @pytest.mark.parametrize(
@@ -22,31 +22,31 @@ def at(x, y):
     [(1, 1, True), (5, 5, False), (0, 5, True), (10, 10, True), (4, 5, True), (11, 5, False), (-0.0000001, 5, False)],
 )
 def test_inside_is_exact(x, y, inside):
-    assert contains(read_shape(shape(RING, HOLE)), at(x, y)) is inside
+    assert is_point_in_polygons(parse_geojson_outline(shape(RING, HOLE)), at(x, y)) is inside
 
 
 def test_the_way_round_does_not_matter():
-    assert contains(read_shape(shape(RING[::-1])), at(5, 5))
+    assert is_point_in_polygons(parse_geojson_outline(shape(RING[::-1])), at(5, 5))
 
 
 def test_a_vertex_at_the_same_height_is_counted_once():
     diamond = [[0, 0], [5, 5], [10, 0], [5, -5], [0, 0]]
-    parts = read_shape(shape(diamond))
-    assert [contains(parts, at(x, 0)) for x in (-1, 0, 3, 10, 11)] == [False, True, True, True, False]
+    parts = parse_geojson_outline(shape(diamond))
+    assert [is_point_in_polygons(parts, at(x, 0)) for x in (-1, 0, 3, 10, 11)] == [False, True, True, True, False]
 
 
 def test_several_parts():
     text = json.dumps({"type": "MultiPolygon", "coordinates": [[RING], [[[20, 0], [30, 0], [25, 9], [20, 0]]]]})
-    parts = read_shape(text)
-    assert contains(parts, at(25, 5))
-    assert not contains(parts, at(15, 5))
+    parts = parse_geojson_outline(text)
+    assert is_point_in_polygons(parts, at(25, 5))
+    assert not is_point_in_polygons(parts, at(15, 5))
 
 
 def test_kept_with_seven_decimals_and_no_binary_noise():
-    kept = clean_shape(shape([[120.12345678, 30.1], [120.2, 30.1], [120.2, 30.3], [120.12345678, 30.1]]))
+    kept = clean_geojson_outline(shape([[120.12345678, 30.1], [120.2, 30.1], [120.2, 30.3], [120.12345678, 30.1]]))
     assert "[120.1234568, 30.1]" in kept
-    assert clean_shape(kept) == kept
-    assert clean_shape("  ") == ""
+    assert clean_geojson_outline(kept) == kept
+    assert clean_geojson_outline("  ") == ""
 
 
 @pytest.mark.parametrize(
@@ -62,10 +62,10 @@ def test_kept_with_seven_decimals_and_no_binary_noise():
 )  # fmt: skip
 def test_what_is_no_outline(text):
     with pytest.raises(Refusal):
-        clean_shape(text)
+        clean_geojson_outline(text)
 
 
 @pytest.mark.parametrize("text", ["", "北", "NaN", "91", "-90.1", "1,2", "Infinity"])
 def test_what_is_no_latitude(text):
     with pytest.raises(Refusal):
-        e7(text, 90)
+        parse_degrees(text, 90)

@@ -7,8 +7,8 @@ from datetime import datetime
 import pytest
 from django.utils import translation
 
-from mulin.core.places.opening_hours import said
-from mulin.core.places.opening_hours_parser import kept as read
+from mulin.core.places.opening_hours import describe_opening_hours
+from mulin.core.places.opening_hours_parser import parse_opening_hours as read
 from mulin.core.refusals import Refusal
 
 
@@ -150,7 +150,7 @@ def test_what_is_no_time_is_refused_in_words(written: str) -> None:
 )
 def test_what_is_said_can_be_typed_again(hours: str, language: str) -> None:
     with translation.override(language):
-        again = read(said(read(hours)))
+        again = read(describe_opening_hours(read(hours)))
     assert again
     assert again.text == hours
 
@@ -222,6 +222,6 @@ def test_hours_that_can_be_read_in_two_ways_are_refused(written: str) -> None:
 @pytest.mark.parametrize("language", ["zh-hans", "en"])
 def test_stored_hours_that_end_next_morning_say_so_and_can_be_typed_again(language: str) -> None:
     with translation.override(language):
-        words = said(read("Mo-Su 09:00-05:00"))
+        words = describe_opening_hours(read("Mo-Su 09:00-05:00"))
     assert words.endswith(("09:00–次日 05:00", "09:00–next day 05:00"))
     assert read(words) == read("Mo-Su 09:00-05:00")

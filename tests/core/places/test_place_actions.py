@@ -1,9 +1,15 @@
 import pytest
 from django.http import Http404
 
-from mulin.core.gate import PASSER_BY, SYSTEM
+from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.places import actions, queries
-from mulin.core.places.actions import add_place, door, place_on_map, place_version, rename
+from mulin.core.places.actions import (
+    add_place,
+    compute_place_version,
+    get_or_create_door,
+    rename_place,
+    set_place_location,
+)
 from mulin.core.places.models import Kind, Place
 from mulin.core.refusals import Changed, Refusal
 from tests.core.nouns import NOW, build, place
@@ -18,10 +24,10 @@ def town():
 
 def test_the_tree_has_paths(town):
     assert (town.door.path, town.door.name, town.door.kind) == ("BG/GH/3/201/", "3幢201", Kind.DOOR)
-    assert [row.code for row in queries.ancestors(town.door)] == ["BG", "GH", "3"]
-    assert queries.community_of(town.door.path) == town.gh
-    assert [row.code for row in queries.communities()] == ["GH", "YX"]
-    assert queries.street() == town.street
+    assert [row.code for row in queries.list_place_ancestors(town.door)] == ["BG", "GH", "3"]
+    assert queries.find_community_of_path(town.door.path) == town.gh
+    assert [row.code for row in queries.list_communities()] == ["GH", "YX"]
+    assert queries.find_subdistrict() == town.street
 
 
 @pytest.mark.parametrize("code", ["", "g", "G", "GH1", "桂花", "ABCDEFGHI", "G H", "../"])
@@ -43,13 +49,13 @@ def test_a_community_code_begins_register_numbers(town, code):
     ],
 )
 def test_a_code_as_the_wall_says_it(kind, typed, kept):
-    assert actions.clean_code(kind, typed) == kept
+    assert actions.clean_place_code(kind, typed) == kept
 
 
 @pytest.mark.parametrize("typed", ["", "幢", "-", "3-", "桂花"])
 def test_what_is_no_code(typed):
     with pytest.raises(Refusal):
-        actions.clean_code(Kind.BUILDING, typed)
+        actions.clean_place_code(Kind.BUILDING, typed)
 
 
 def test_a_community_code_is_used_once(town):
@@ -69,98 +75,98 @@ def test_levels(town, above, kind):
 @pytest.mark.parametrize("name", ["", "  ", "·", "长" * 81])
 def test_names_that_are_refused(town, name):
     with pytest.raises(Refusal):
-        rename(place=town.gh, name=name, by=SYSTEM, now=NOW)
+        rename_place(place=town.gh, name=name, by=SYSTEM, now=NOW)
 
 
 @pytest.mark.parametrize("name", ["𠮷野家苑", "👵院", "a\u0301b", "长" * 80])
 def test_names_that_survive(town, name):
-    rename(place=town.gh, name=name, by=town.secretary, now=NOW)
+    rename_place(place=town.gh, name=name, by=town.secretary, now=NOW)
     assert Place.objects.get(pk=town.gh.pk).name == name
-    assert queries.search(name, viewer=PASSER_BY).get() == town.gh
+    assert queries.search_places(name, viewer=ANONYMOUS).get() == town.gh
 
 
 def test_who_may(town):
     with pytest.raises(Http404):
         add_place(parent=town.gh, kind=Kind.BUILDING, code="9", name="9幢", by=town.worker, now=NOW)
     with pytest.raises(Http404):
-        rename(place=town.gh, name="x", by=PASSER_BY, now=NOW)
+        rename_place(place=town.gh, name="x", by=ANONYMOUS, now=NOW)
     with pytest.raises(Http404):
-        door(community=town.gh, text="3-202", by=town.stranger, now=NOW)
-    assert door(community=town.gh, text="3-202", by=town.worker, now=NOW).code == "202"
+        get_or_create_door(community=town.gh, text="3-202", by=town.stranger, now=NOW)
+    assert get_or_create_door(community=town.gh, text="3-202", by=town.worker, now=NOW).code == "202"
 
 
 @pytest.mark.parametrize("text", ["3-201", "3幢201", "3栋2单元201", "３－２０１", "桂花新村3幢201室"])
 def test_one_door_however_it_is_written(town, text):
-    assert queries.by_address("BG/GH/", text) == town.door
-    assert door(community=town.gh, text=text, by=SYSTEM, now=NOW) == town.door
+    assert queries.find_place_by_address("BG/GH/", text) == town.door
+    assert get_or_create_door(community=town.gh, text=text, by=SYSTEM, now=NOW) == town.door
 
 
 def test_a_village_door(town):
-    assert queries.by_address("BG/YX/", "六组1号") is None
-    made = door(community=town.yx, text="六组1号", by=SYSTEM, now=NOW)
+    assert queries.find_place_by_address("BG/YX/", "六组1号") is None
+    made = get_or_create_door(community=town.yx, text="六组1号", by=SYSTEM, now=NOW)
     assert (made.path, made.name) == ("BG/YX/6/1/", "6组1号")
-    assert queries.by_address("BG/YX/", "6-1") == made
-    assert queries.by_address("BG/YX/", "六组").code == "6"
+    assert queries.find_place_by_address("BG/YX/", "6-1") == made
+    assert queries.find_place_by_address("BG/YX/", "六组").code == "6"
 
 
 def test_units_tell_doors_apart(town):
-    one = door(community=town.gh, text="4幢1单元101", by=SYSTEM, now=NOW)
-    assert queries.by_address("BG/GH/", "4-101") == one
-    two = door(community=town.gh, text="4幢2单元101", by=SYSTEM, now=NOW)
+    one = get_or_create_door(community=town.gh, text="4幢1单元101", by=SYSTEM, now=NOW)
+    assert queries.find_place_by_address("BG/GH/", "4-101") == one
+    two = get_or_create_door(community=town.gh, text="4幢2单元101", by=SYSTEM, now=NOW)
     assert one != two
-    assert queries.by_address("BG/GH/", "4-101") is None
+    assert queries.find_place_by_address("BG/GH/", "4-101") is None
     with pytest.raises(Refusal, match="单元"):
-        door(community=town.gh, text="4-101", by=SYSTEM, now=NOW)
-    assert queries.by_address("BG/GH/", "4-2-101") == two
+        get_or_create_door(community=town.gh, text="4-101", by=SYSTEM, now=NOW)
+    assert queries.find_place_by_address("BG/GH/", "4-2-101") == two
 
 
 def test_compounds_tell_buildings_apart(town):
     for code, name in (("A", "桂花苑"), ("B", "丹桂苑")):
         compound = place(town.yx, Kind.COMPOUND, code, name)
         place(compound, Kind.BUILDING, "8", "8幢")
-    assert queries.by_address("BG/YX/", "8幢") is None
-    assert queries.by_address("BG/YX/", "丹桂苑8幢").path == "BG/YX/B/8/"
+    assert queries.find_place_by_address("BG/YX/", "8幢") is None
+    assert queries.find_place_by_address("BG/YX/", "丹桂苑8幢").path == "BG/YX/B/8/"
     with pytest.raises(Refusal, match="小区"):
-        door(community=town.yx, text="8-1", by=SYSTEM, now=NOW)
+        get_or_create_door(community=town.yx, text="8-1", by=SYSTEM, now=NOW)
 
 
 @pytest.mark.parametrize("text", ["99-1", "随便", "", "x" * 500, "3-" + "1" * 30])
 def test_no_such_building(town, text):
     with pytest.raises(Refusal):
-        door(community=town.gh, text=text, by=SYSTEM, now=NOW)
+        get_or_create_door(community=town.gh, text=text, by=SYSTEM, now=NOW)
 
 
 def test_edits_carry_what_they_were_based_on(town):
-    before = place_version(town.gh)
-    rename(place=town.gh, name="桂花社区", by=SYSTEM, now=NOW, based_on=before)
+    before = compute_place_version(town.gh)
+    rename_place(place=town.gh, name="桂花社区", by=SYSTEM, now=NOW, based_on=before)
     with pytest.raises(Changed):
-        rename(place=town.gh, name="金桂社区", by=SYSTEM, now=NOW, based_on=before)
+        rename_place(place=town.gh, name="金桂社区", by=SYSTEM, now=NOW, based_on=before)
     assert Place.objects.get(pk=town.gh.pk).name == "桂花社区"
-    assert place_version(town.gh) == before  # the old object, not the row
-    assert place_version(Place.objects.get(pk=town.gh.pk)) != before
+    assert compute_place_version(town.gh) == before  # the old object, not the row
+    assert compute_place_version(Place.objects.get(pk=town.gh.pk)) != before
 
 
 def test_a_name_keeps_what_is_not_given(town):
-    rename(place=town.gh, name="桂花社区", name_en="Osmanthus", phone="000-1", by=SYSTEM, now=NOW)
-    row = rename(place=town.gh, name="桂花社区", by=SYSTEM, now=NOW)
+    rename_place(place=town.gh, name="桂花社区", name_en="Osmanthus", phone="000-1", by=SYSTEM, now=NOW)
+    row = rename_place(place=town.gh, name="桂花社区", by=SYSTEM, now=NOW)
     assert (row.name_en, row.phone) == ("Osmanthus", "000-1")
 
 
 def test_on_the_map(town):
     square = '{"type":"Polygon","coordinates":[[[120.1,30.1],[120.2,30.1],[120.2,30.2],[120.1,30.1]]]}'
-    row = place_on_map(place=town.gh, lat_e7=301500000, lon_e7=1201500000, shape=square, by=SYSTEM, now=NOW)
+    row = set_place_location(place=town.gh, lat_e7=301500000, lon_e7=1201500000, shape=square, by=SYSTEM, now=NOW)
     assert row.shape.startswith('{"type": "MultiPolygon"')
     for lat, lon in ((301500000, None), (910000000, 0), (0, 1800000001)):
         with pytest.raises(Refusal):
-            place_on_map(place=town.gh, lat_e7=lat, lon_e7=lon, by=SYSTEM, now=NOW)
+            set_place_location(place=town.gh, lat_e7=lat, lon_e7=lon, by=SYSTEM, now=NOW)
     with pytest.raises(Refusal):
-        place_on_map(place=town.gh, lat_e7=1, lon_e7=1, shape="<svg>", by=SYSTEM, now=NOW)
+        set_place_location(place=town.gh, lat_e7=1, lon_e7=1, shape="<svg>", by=SYSTEM, now=NOW)
 
 
 def test_doors_are_not_found_by_passers_by(town):
-    assert not queries.search("3幢201", viewer=PASSER_BY).exists()
-    assert queries.search("3 幢２０１", viewer=town.worker).get() == town.door
-    assert not queries.search("  ", viewer=town.worker).exists()
+    assert not queries.search_places("3幢201", viewer=ANONYMOUS).exists()
+    assert queries.search_places("3 幢２０１", viewer=town.worker).get() == town.door
+    assert not queries.search_places("  ", viewer=town.worker).exists()
 
 
 def test_the_path_is_not_too_deep(town):

@@ -3,7 +3,7 @@ import re
 import pytest
 
 from mulin.core.gate import SYSTEM
-from mulin.core.places.actions import rename
+from mulin.core.places.actions import rename_place
 from mulin.core.places.models import Kind, Place
 from tests.core.nouns import NOW, build, client, place
 from tests.queries import no_query_per_row
@@ -58,7 +58,7 @@ def test_what_is_wrong_is_said_and_nothing_is_half_done(town, secretary, wrong, 
 def test_two_editors(town, secretary):
     address = f"{LIST}{town.gh.uuid}/"
     first = re.search(r'name="based_on" value="(\w{16})"', body(secretary.get(f"{address}?do=edit"))).group(1)
-    rename(place=town.gh, name="金桂社区", by=SYSTEM, now=NOW)
+    rename_place(place=town.gh, name="金桂社区", by=SYSTEM, now=NOW)
     late = secretary.post(address, typed(based_on=first))
     assert late.status_code == 422
     assert "金桂社区" in body(late)

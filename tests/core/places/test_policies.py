@@ -2,7 +2,7 @@
 
 from mulin.core.places import queries
 from mulin.core.places.models import Facility, Grid, Place, WayEdit
-from mulin.core.places.permission import need_at
+from mulin.core.places.permission import require_permission_at
 from tests.access.tables import access_table
 
 
@@ -30,9 +30,9 @@ from tests.access.tables import access_table
         other community     OTHER_STAFF office
         any other           NOBODY
     """,
-    need_at=lambda viewer, place: need_at(viewer, "people.edit", place.path) is None,
-    places_for=lambda viewer: queries.places_for(viewer, "people.edit"),
-    communities_for=lambda viewer: queries.communities_for(viewer, "people.edit"),
+    need_at=lambda viewer, place: require_permission_at(viewer, "people.edit", place.path) is None,
+    places_for=lambda viewer: queries.list_permitted_places(viewer, "people.edit"),
+    communities_for=lambda viewer: queries.list_permitted_communities(viewer, "people.edit"),
 )
 def test_place(town):
     return {

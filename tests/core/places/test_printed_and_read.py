@@ -7,7 +7,7 @@ from hypothesis import strategies as st
 
 from mulin.core.gate import SYSTEM
 from mulin.core.places import address, queries
-from mulin.core.places.actions import door, door_name
+from mulin.core.places.actions import format_door_name, get_or_create_door
 from mulin.core.places.models import Kind, Place
 from tests.core.nouns import NOW, build, place
 
@@ -18,10 +18,15 @@ NUMBER = st.integers(1, 99999).map(str)
 @given(NUMBER, st.sampled_from(["幢", "栋", "号楼", "组", "队"]), st.one_of(st.just(""), NUMBER), NUMBER)
 def test_every_name_of_a_door_is_read_back(building, what, unit, number):
     unit = unit if what not in {"组", "队"} else ""
-    name = door_name(f"{building}{what}", unit, number)
+    name = format_door_name(f"{building}{what}", unit, number)
     written = address.Address(building, number, unit)
-    for text in (name, address.english(name), f"{name}。", f" {name} 室".translate(WIDE) if unit else name):
-        assert address.parse(text) == written, text
+    for text in (
+        name,
+        address.translate_address_name(name),
+        f"{name}。",
+        f" {name} 室".translate(WIDE) if unit else name,
+    ):
+        assert address.parse_address(text) == written, text
 
 
 @pytest.fixture
@@ -43,38 +48,38 @@ def town(db):
 def test_every_title_leads_back_to_its_place(town, language):
     with translation.override(language):
         for row in Place.objects.exclude(kind__in=[Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE]):
-            home = queries.community_path(row.path)
-            whole = queries.full_address(row)
+            home = queries.get_community_path(row.path)
+            whole = queries.format_full_address(row)
             for text in (whole, f"{whole}。", whole.translate(WIDE), whole.replace(" ", "")):
-                assert queries.by_address(home, text) == row, text
+                assert queries.find_place_by_address(home, text) == row, text
             viewer = town.secretary if home == town.gh.path else town.stranger
-            assert row in queries.search(row.title, viewer=viewer, within=home), row.title
+            assert row in queries.search_places(row.title, viewer=viewer, within=home), row.title
 
 
 @pytest.mark.parametrize("text", ["第四幢第一单元第101室", "4幢1单元101房间", "４＃１—１０１"])
 def test_a_door_with_every_word_that_may_stand_in_it(town, text):
-    assert queries.by_address(town.gh.path, text).path == "BG/GH/4/1-101/"
+    assert queries.find_place_by_address(town.gh.path, text).path == "BG/GH/4/1-101/"
 
 
 @pytest.mark.parametrize("text", ["七号楼", "7号楼", "7#", "７＃楼", "第七幢", "7 号 楼", "Building 7"])
 def test_a_building_by_whatever_its_number_is_called(town, text):
     seven = place(town.gh, Kind.BUILDING, "7", "7幢")
-    assert queries.by_address(town.gh.path, text) == seven
-    assert list(queries.search(text, viewer=SYSTEM, within=town.gh.path)) == [seven]
+    assert queries.find_place_by_address(town.gh.path, text) == seven
+    assert list(queries.search_places(text, viewer=SYSTEM, within=town.gh.path)) == [seven]
 
 
 def test_a_house_with_a_name_takes_new_doors(town):
-    made = door(community=town.gh, text="敬老楼 202", by=SYSTEM, now=NOW)
+    made = get_or_create_door(community=town.gh, text="敬老楼 202", by=SYSTEM, now=NOW)
     assert (made.path, made.name) == ("BG/GH/77/202/", "敬老楼202")
 
 
 def test_the_yard_that_is_written_is_the_yard_that_is_meant(town):
-    assert queries.by_address(town.gh.path, "8-101") is None
-    assert queries.by_address(town.gh.path, "桂花新村社区桂花北院8-101").path == "BG/GH/B/8/101/"
-    assert queries.by_address(town.gh.path, "桂花西院8-101") is None
+    assert queries.find_place_by_address(town.gh.path, "8-101") is None
+    assert queries.find_place_by_address(town.gh.path, "桂花新村社区桂花北院8-101").path == "BG/GH/B/8/101/"
+    assert queries.find_place_by_address(town.gh.path, "桂花西院8-101") is None
 
 
 def test_parts_from_columns_of_their_own():
     parts = {("3", "5"): ("3", "5", ""), ("三组", "5号"): ("3", "5", ""), ("3幢", "2单元", "201室"): ("3", "201", "2")}
     for columns, (building, number, unit) in parts.items():
-        assert address.parse(address.joined(*columns)) == address.Address(building, number, unit)
+        assert address.parse_address(address.join_address_columns(*columns)) == address.Address(building, number, unit)

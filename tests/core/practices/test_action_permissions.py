@@ -6,8 +6,8 @@ from mulin.core.practices import actions
 from tests.actions.scene import Scene, who_may
 
 
-@who_may({actions.switch_practice: "places.edit"})
+@who_may({actions.switch_feature: "places.edit"})
 def test_switching(s: Scene) -> None:
-    switch = actions.switch_practice
+    switch = actions.switch_feature
     s.do(switch, code="care", place=s.world.gh, on=False, by=s.secretary)
     s.do(switch, code="care", place=s.world.street, on=True, allowed="places.edit at street", by=s.clerk)

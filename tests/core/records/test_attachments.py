@@ -12,7 +12,7 @@ from PIL import Image
 from mulin.core.gate import SYSTEM
 from mulin.core.records import attachments
 from mulin.core.records.models import Attachment, Thread
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from tests.world import NOON, photo
 
 pytestmark = pytest.mark.django_db
@@ -20,7 +20,7 @@ GPS = 0x8825
 
 
 def thread() -> Thread:
-    with writing(by=SYSTEM, now=NOON) as writer:
+    with write_to_register(by=SYSTEM, now=NOON) as writer:
         made = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
         writer.add_entry(made, "said", {})
     return made
@@ -50,8 +50,8 @@ def test_the_place_hidden_in_a_photo_is_gone() -> None:
     data = with_place()
     with Image.open(io.BytesIO(data)) as before:
         assert before.getexif().get_ifd(GPS)
-    kept = attachments.keep(thread(), data, role="after", now=NOON)
-    stored = (attachments.folder() / kept.path).read_bytes()
+    kept = attachments.create_attachment(thread(), data, role="after", now=NOON)
+    stored = (attachments.get_media_folder() / kept.path).read_bytes()
     with Image.open(io.BytesIO(stored)) as after:
         assert not dict(after.getexif())
         assert after.size == (64, 48)
@@ -60,7 +60,7 @@ def test_the_place_hidden_in_a_photo_is_gone() -> None:
 
 
 def test_a_large_photo_becomes_smaller() -> None:
-    kept = attachments.keep(thread(), photo(size=(4000, 3000)), role="after", now=NOON)
+    kept = attachments.create_attachment(thread(), photo(size=(4000, 3000)), role="after", now=NOON)
     assert (kept.width, kept.height) == (attachments.EDGE, attachments.EDGE * 3 // 4)
 
 
@@ -69,7 +69,7 @@ def test_a_second_picture_behind_a_jpeg_is_left_out() -> None:
     file = io.BytesIO()
     second = Image.new("RGB", (300, 200), "red")
     Image.new("RGB", (1200, 900), "green").save(file, "MPO", save_all=True, append_images=[second])
-    stored, kind, *size = attachments.clean(file.getvalue())
+    stored, kind, *size = attachments.sanitize_upload(file.getvalue())
     with Image.open(io.BytesIO(stored)) as kept:
         assert (kind, kept.format, kept.size, size) == ("image/jpeg", "JPEG", (1200, 900), [1200, 900])
         assert kept.getpixel((600, 450))[1] > 100
@@ -87,7 +87,7 @@ def test_a_second_picture_behind_a_jpeg_is_left_out() -> None:
 def test_a_png_looks_as_on_white_paper(mode: str, colour: object, seen: int) -> None:
     file = io.BytesIO()
     Image.new(mode, (40, 30), colour).save(file, "PNG")
-    with Image.open(io.BytesIO(attachments.clean(file.getvalue())[0])) as kept:
+    with Image.open(io.BytesIO(attachments.sanitize_upload(file.getvalue())[0])) as kept:
         assert kept.getpixel((20, 15)) == pytest.approx((seen, seen, seen), abs=2)
 
 
@@ -96,7 +96,7 @@ def test_a_png_looks_as_on_white_paper(mode: str, colour: object, seen: int) -> 
     [((1080, 24000), (1000, 22222)), ((24000, 1080), (22222, 1000)), ((720, 9000), (720, 9000)), ((90, 60), (90, 60))],
 )
 def test_a_long_screenshot_stays_readable(size: tuple[int, int], kept: tuple[int, int]) -> None:
-    _stored, _kind, *stored = attachments.clean(photo(size=size))
+    _stored, _kind, *stored = attachments.sanitize_upload(photo(size=size))
     assert tuple(stored) == kept
 
 
@@ -112,11 +112,11 @@ def test_a_long_screenshot_stays_readable(size: tuple[int, int], kept: tuple[int
 )
 def test_what_a_phone_offers_beside_photos_is_named(data: bytes, said: str) -> None:
     with pytest.raises(attachments.BadFile, match=said):
-        attachments.clean(data)
+        attachments.sanitize_upload(data)
 
 
 def test_a_pdf_is_kept_as_it_is() -> None:
-    kept = attachments.keep(thread(), b"%PDF-1.7 bill %%EOF", role="bill", now=NOON)
+    kept = attachments.create_attachment(thread(), b"%PDF-1.7 bill %%EOF", role="bill", now=NOON)
     assert (kept.content_type, kept.path.rsplit(".", 1)[1]) == ("application/pdf", "pdf")
 
 
@@ -140,6 +140,6 @@ def test_a_pdf_is_kept_as_it_is() -> None:
 def test_what_is_hostile_or_broken_is_refused_in_words(data: bytes) -> None:
     made = thread()
     with pytest.raises(attachments.BadFile, match=r"[一-龥]"):
-        attachments.keep(made, data, role="after", now=NOON)
+        attachments.create_attachment(made, data, role="after", now=NOON)
     assert Attachment.objects.count() == 0
-    assert not list(attachments.folder().rglob("*.*"))
+    assert not list(attachments.get_media_folder().rglob("*.*"))

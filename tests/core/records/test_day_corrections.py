@@ -30,9 +30,9 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups import actions as groups
 from mulin.core.people import actions as people
 from mulin.core.records import checks
-from mulin.core.records.day_corrections import correct_days, list_corrections
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import lines_of
+from mulin.core.records.day_corrections import correct_record_dates, list_date_corrections
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Changed, Refusal
 from tests.apps.care import town
 from tests.apps.culture.classes import room
@@ -41,7 +41,7 @@ from tests.apps.voice.test_rates import Street
 from tests.browsers import signed_in
 from tests.world import NOON, World, build, later
 
-TODAY, DAY = local_day(NOON), timedelta(days=1)
+TODAY, DAY = to_local_date(NOON), timedelta(days=1)
 
 
 @pytest.fixture
@@ -54,13 +54,13 @@ def correct(row: Model, by: Viewer, **days: date) -> None:
     """As somebody who may, after a worker of another community was turned away."""
     now = timezone.now()
     with pytest.raises(Http404):
-        correct_days(row=row, days=days, by=Viewer(ref="login:stranger"), now=now)
-    correct_days(row=row, days=days, by=by, now=now)
+        correct_record_dates(row=row, days=days, by=Viewer(ref="login:stranger"), now=now)
+    correct_record_dates(row=row, days=days, by=by, now=now)
     row.refresh_from_db()
 
 
 def kept(row: Model) -> list[tuple[str, str]]:
-    return [(one.was[:10], one.value[:10]) for one in list_corrections(row)][::-1]
+    return [(one.was[:10], one.value[:10]) for one in list_date_corrections(row)][::-1]
 
 
 def signed_case(world: World) -> Any:
@@ -79,12 +79,12 @@ def test_the_court_deadline_follows_the_signing_both_ways(world: World) -> None:
     case = signed_case(world)
     for day, court_by in ((date(2026, 3, 4), date(2026, 4, 3)), (date(2026, 3, 6), date(2026, 4, 5))):
         correct(case, world.worker, agreement_signed_0=day)
-        assert (case.due_on, mediation_rules.fold(lines_of(case.thread)).court_by) == (day, court_by)
+        assert (case.due_on, mediation_rules.fold(load_thread_entries(case.thread)).court_by) == (day, court_by)
     correct(case, world.worker, session_noted_0=date(2026, 3, 1))
     assert case.notes.get(kind="session").on == date(2026, 3, 1)
     assert kept(case) == [("2026-03-05", "2026-03-04"), ("2026-03-04", "2026-03-06"), ("2026-03-03", "2026-03-01")]
     assert '"on":"2026-03-05"' in case.thread.entries.get(verb="agreement_signed").payload
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 @pytest.mark.parametrize(
@@ -114,7 +114,7 @@ def test_the_page_offers_the_form_shows_both_values_and_notices_a_colleague(worl
     assert "签订日期：原记 2026年3月5日，更正为 2026年3月4日" in shown
     assert browser.post(url, sent | {"agreement_signed_0": "2026-03-06"}).status_code == 422
     with pytest.raises(Changed):
-        correct_days(row=case, days={"due_on": TODAY}, by=world.worker, now=timezone.now())
+        correct_record_dates(row=case, days={"due_on": TODAY}, by=world.worker, now=timezone.now())
     assert "更正了日期" in Client().get("/register/").text
 
 
@@ -123,7 +123,7 @@ def test_objections_to_a_list_run_from_the_day_it_really_hung(world: World) -> N
     before = poll.state.objections_until
     correct(poll.row, world.clerk, notice_hung_0=poll.today - 2 * DAY)
     assert (poll.row.listed_on, poll.state.objections_until) == (poll.today - 2 * DAY, before + 7 * DAY)
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_a_complaint_counts_from_the_day_it_was_really_heard(world: World) -> None:
@@ -142,8 +142,8 @@ def test_a_complaint_counts_from_the_day_it_was_really_heard(world: World) -> No
     petitions.issue(verb=petition.ANSWERED, text="照办", authority="区政府", now=NOON, **how)
     petitions.serve(on=date(2026, 3, 3), way="hand", now=later(days=5), **how)
     correct(row, world.clerk, petition_served_1=date(2026, 3, 6))
-    assert petition.fold(lines_of(voice.thread)).review_by == date(2026, 4, 5)
-    assert not list(checks.findings())
+    assert petition.fold(load_thread_entries(voice.thread)).review_by == date(2026, 4, 5)
+    assert not list(checks.run_integrity_checks())
 
 
 def test_a_loan_noted_on_paper_is_due_from_the_day_it_went_out(world: World) -> None:
@@ -190,11 +190,11 @@ def test_a_visit_and_its_hours_keep_the_same_times(world: World) -> None:
 
 def test_a_term_that_was_ended_too_early_and_a_wrong_day_of_leaving(world: World) -> None:
     term = {"starts_on": date(2024, 1, 1), "ends_on": date(2025, 1, 1), "by": SYSTEM, "now": NOON}
-    office = groups.appoint(group=world.committee, title="委员", person=world.li, **term)
+    office = groups.appoint_to_office(group=world.committee, title="委员", person=world.li, **term)
     correct(office, world.clerk, ends_on=date(2027, 1, 1))
     assert (office.ends_on, kept(world.committee)) == (date(2027, 1, 1), [("2025-01-01", "2027-01-01")])
     for day in (date(2026, 2, 1), date(2026, 2, 11)):
-        people.mark_left(person=world.wang, on=day, by=world.worker, now=NOON)
+        people.record_departure(person=world.wang, on=day, by=world.worker, now=NOON)
     shown = signed_in("gh-colleague", "worker", world.gh).get(f"/desk/people/{world.wang.uuid}/").text
     assert "迁出或去世日期：原记 2026年2月1日，更正为 2026年2月11日" in shown
 

@@ -11,7 +11,7 @@ from django.utils.safestring import SafeString
 
 from mulin.core.gate import SYSTEM
 from mulin.core.records import fragment_cache
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from tests.world import NOON
 
 pytestmark = pytest.mark.django_db
@@ -32,15 +32,19 @@ def test_built_once_for_each_language_until_somebody_writes() -> None:
         made.append(translation.get_language() or "")
         return SafeString(f"<p>{len(made)}</p>")
 
-    assert [fragment_cache.built("a", make), fragment_cache.built("a", make), fragment_cache.built("b", make)] == [
+    assert [
+        fragment_cache.get_cached_fragment("a", make),
+        fragment_cache.get_cached_fragment("a", make),
+        fragment_cache.get_cached_fragment("b", make),
+    ] == [
         "<p>1</p>",
         "<p>1</p>",
         "<p>2</p>",
     ]
     with translation.override("en"):
-        assert fragment_cache.built("a", make) == "<p>3</p>"
-    with writing(by=SYSTEM, now=NOON) as writer:
+        assert fragment_cache.get_cached_fragment("a", make) == "<p>3</p>"
+    with write_to_register(by=SYSTEM, now=NOON) as writer:
         thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
         writer.add_entry(thread, "said", {"n": 1})
-    assert fragment_cache.built("a", make) == "<p>4</p>"
+    assert fragment_cache.get_cached_fragment("a", make) == "<p>4</p>"
     assert made == ["zh-hans", "zh-hans", "en", "zh-hans"]

@@ -7,7 +7,7 @@ import pytest
 from django.db import connection, connections, transaction
 
 from mulin.core.places.models import Place
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import lock_row
 from tests.core.nouns import build
 
 
@@ -22,7 +22,7 @@ def test_who_waited_finds_the_row_where_it_is_now() -> None:
         try:
             waits.set()
             with transaction.atomic():
-                found.append(locked(Place, "parent", path=door.path))
+                found.append(lock_row(Place, "parent", path=door.path))
         finally:
             connections.close_all()
 
@@ -36,5 +36,5 @@ def test_who_waited_finds_the_row_where_it_is_now() -> None:
     waiter.join()
     assert [place and place.parent_id for place in found] == [elsewhere.pk]
     with transaction.atomic():
-        assert locked(Place, path="XX/") is None
+        assert lock_row(Place, path="XX/") is None
     assert connection.in_atomic_block is False

@@ -10,25 +10,25 @@ import pytest
 from django.template.loader import render_to_string
 
 from mulin.core import gate
-from mulin.core.gate import PASSER_BY, SYSTEM
+from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.records import attachments, checks, entry_text, money
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Money, Thread
-from mulin.core.records.money_forms import CounterForm, MoneyForm
-from mulin.core.records.writing import lines_of, writing
+from mulin.core.records.money_forms import MoneyForm, MoneyReversalForm
+from mulin.core.records.writing import load_thread_entries, write_to_register
 from mulin.core.refusals import Refusal
 from tests.world import NOON
 
 pytestmark = pytest.mark.django_db
-DAY = local_day(NOON)
-KINDS = {"gift": money.Kind("捐款", incoming=True), "tea": money.Kind("茶水", incoming=False)}
-GIFT = money.Sum("gift", 50_000, DAY, incoming=True, what="商户捐的")
-TEA = money.Sum("tea", 12_345, DAY, incoming=False, what="<茶叶>", receipt=b"%PDF-1.4 %%EOF")
+DAY = to_local_date(NOON)
+KINDS = {"gift": money.MoneyCategory("捐款", incoming=True), "tea": money.MoneyCategory("茶水", incoming=False)}
+GIFT = money.MoneyLineInput("gift", 50_000, DAY, incoming=True, what="商户捐的")
+TEA = money.MoneyLineInput("tea", 12_345, DAY, incoming=False, what="<茶叶>", receipt=b"%PDF-1.4 %%EOF")
 
 
 @pytest.fixture
 def thread() -> Thread:
-    with writing(by=SYSTEM, now=NOON) as writer:
+    with write_to_register(by=SYSTEM, now=NOON) as writer:
         row = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
         writer.add_entry(row, "said", {})
     return row
@@ -37,49 +37,52 @@ def thread() -> Thread:
 def test_many_lines_are_one_entry_and_plans_are_summed_apart(thread: Thread) -> None:
     plan = replace(GIFT, planned=True, fen=7, day=DAY + timedelta(days=9))
     for _press in range(2):
-        money.record(thread, [GIFT, TEA, plan], by=SYSTEM, now=NOON, key="once")
-    rows = list(money.lines(thread))
-    assert (money.totals(rows).left, money.totals(rows, planned=True).came) == (37_655, 7)
-    assert [entry_text.tell("test", line)[0] for line in lines_of(thread)[1:]] == ["记了 3 笔收支"]
-    assert not gate.visible(Money.objects.all(), PASSER_BY, "list").exists()
-    assert not list(checks.findings())
+        money.record_money_lines(thread, [GIFT, TEA, plan], by=SYSTEM, now=NOON, key="once")
+    rows = list(money.list_money_lines(thread))
+    assert (money.compute_money_totals(rows).left, money.compute_money_totals(rows, planned=True).came) == (37_655, 7)
+    assert [entry_text.describe_entry("test", line)[0] for line in load_thread_entries(thread)[1:]] == ["记了 3 笔收支"]
+    assert not gate.filter_visible(Money.objects.all(), ANONYMOUS, "list").exists()
+    assert not list(checks.run_integrity_checks())
 
 
 @pytest.mark.parametrize("wrong", [{"fen": 0}, {"fen": -5}, {"day": DAY + timedelta(days=1)}, {"what": "长" * 121}])
 def test_one_bad_line_keeps_all_out(thread: Thread, wrong: dict[str, Any]) -> None:
     with pytest.raises(Refusal):
-        money.record(thread, [GIFT, replace(GIFT, **wrong)], by=SYSTEM, now=NOON)
+        money.record_money_lines(thread, [GIFT, replace(GIFT, **wrong)], by=SYSTEM, now=NOON)
     assert not Money.objects.exists()
 
 
 def test_a_counter_line_cancels_once_and_both_stay_in_sight(thread: Thread) -> None:
-    gift, tea = money.record(thread, [GIFT, TEA], by=SYSTEM, now=NOON)
-    back = money.counter(thread, str(gift.uuid), why="记了两遍", by=SYSTEM, now=NOON)
+    gift, tea = money.record_money_lines(thread, [GIFT, TEA], by=SYSTEM, now=NOON)
+    back = money.reverse_money_line(thread, str(gift.uuid), why="记了两遍", by=SYSTEM, now=NOON)
     assert back
     for row in (gift, back):
         with pytest.raises(Refusal):
-            money.counter(thread, str(row.uuid), why="再来", by=SYSTEM, now=NOON)
-    rows = list(money.lines(thread))
-    assert (money.standing(rows), money.totals(rows)) == ([tea], money.Totals(0, 12_345))
-    assert "商户捐的" not in str(CounterForm(rows=rows))
-    page = render_to_string("records/money.html", {"table": money.table(rows, KINDS), "caption": "收支"})
+            money.reverse_money_line(thread, str(row.uuid), why="再来", by=SYSTEM, now=NOON)
+    rows = list(money.list_money_lines(thread))
+    assert (money.list_unreversed_lines(rows), money.compute_money_totals(rows)) == (
+        [tea],
+        money.MoneyTotals(0, 12_345),
+    )
+    assert "商户捐的" not in str(MoneyReversalForm(rows=rows))
+    page = render_to_string("records/money.html", {"table": money.build_money_table(rows, KINDS), "caption": "收支"})
     for shown in ("已冲销", "−¥500.00", "&lt;茶叶&gt;", str(tea.receipt and tea.receipt.uuid)):
         assert shown in page
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 @pytest.mark.parametrize("change", [{"fen": 1}, {"what": "酒"}, {"planned": True}, {"receipt": None}, {}])
 def test_a_changed_or_deleted_line_is_found(thread: Thread, change: dict[str, Any]) -> None:
-    money.record(thread, [TEA], by=SYSTEM, now=NOON)
+    money.record_money_lines(thread, [TEA], by=SYSTEM, now=NOON)
     assert Money.objects.update(**change) if change else Money.objects.all().delete()
-    assert [finding.where for finding in checks.findings()] == [thread.number]
+    assert [finding.where for finding in checks.run_integrity_checks()] == [thread.number]
 
 
 def test_a_receipt_taken_out_in_the_open_is_no_finding(thread: Thread) -> None:
-    (row,) = money.record(thread, [TEA], by=SYSTEM, now=NOON)
+    (row,) = money.record_money_lines(thread, [TEA], by=SYSTEM, now=NOON)
     assert row.receipt
-    attachments.drop(row.receipt, by=SYSTEM, now=NOON)
-    assert not list(checks.findings())
+    attachments.delete_attachment(row.receipt, by=SYSTEM, now=NOON)
+    assert not list(checks.run_integrity_checks())
 
 
 def test_the_form_reads_sums_as_people_write_them() -> None:

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from mulin.core.gate import SYSTEM
 from mulin.core.records import appendonly, checks, days
 from mulin.core.records.models import Entry, Thread
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from tests.world import NOON
 
 pytestmark = pytest.mark.django_db
@@ -23,21 +23,21 @@ COLUMNS = ("verb", "actor", "on_behalf_of", "payload", "hash", "previous", "at",
 @pytest.fixture
 def register() -> None:
     """A dozen lines in two threads, and no locks: as an administrator who took them away first."""
-    with writing(by=SYSTEM, now=NOON) as writer:
+    with write_to_register(by=SYSTEM, now=NOON) as writer:
         rooms = [
             writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
             for _room in range(2)
         ]
         for index in range(LINES):
             writer.add_entry(rooms[index % 2], "said", {"n": index, "text": "话"})
-    appendonly.remove()
+    appendonly.remove_append_only_triggers()
 
 
 def named() -> set[str]:
     """Where the register's own checks point, the missing locks apart; what the apps check is not touched here."""
-    own = (check for check in checks.all_checks() if check.run.__module__ == checks.__name__)
+    own = (check for check in checks.list_integrity_checks() if check.run.__module__ == checks.__name__)
     steps = (step for check in own for step in check.run())
-    return {step.where for step in steps if isinstance(step, checks.Finding)} - set(appendonly.missing())
+    return {step.where for step in steps if isinstance(step, checks.Finding)} - set(appendonly.list_missing_triggers())
 
 
 def other(column: str, row: Entry) -> object:
@@ -94,14 +94,14 @@ def test_a_clock_that_jumps_a_day_either_way_breaks_nothing(db: None, jumps: lis
     """The chain is ordered by its numbers, never by its times; the days that can be sealed still are."""
     with transaction.atomic():
         now = NOON
-        with writing(by=SYSTEM, now=now) as writer:
+        with write_to_register(by=SYSTEM, now=now) as writer:
             thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
             writer.add_entry(thread, "said", {"n": -1})
         for number, jump in enumerate(jumps):
             now += timedelta(seconds=jump)
-            with writing(by=SYSTEM, now=now) as writer:
+            with write_to_register(by=SYSTEM, now=now) as writer:
                 writer.add_entry(thread, "said", {"n": number})
-            days.seal_until(days.local_day(now), now=now)
+            days.record_missing_daily_checksums(days.to_local_date(now), now=now)
         order = list(Entry.objects.order_by("seq").values_list("seq", "payload"))
         assert order == [(place + 1, f'{{"n":{place - 1}}}') for place in range(len(jumps) + 1)]
         assert named() == set()

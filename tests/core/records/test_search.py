@@ -27,13 +27,13 @@ def written(dice: random.Random, length: int) -> str:
 def put(texts: list[str], *, kind: str = "t", marks: list[list[str]] | None = None) -> dict[int, str]:
     rows = [Sealed.objects.create(text=text.replace("\x00", "")) for text in texts]
     for place, row in enumerate(rows):
-        search.index(kind, row.pk, row.text, marks=marks[place] if marks else ())
+        search.index_search_text(kind, row.pk, row.text, marks=marks[place] if marks else ())
     return {row.pk: row.text for row in rows}
 
 
 def answer(words: str, *, kind: str = "t", marks: tuple[str, ...] = ()) -> list[int]:
     return list(
-        search.matching(Sealed.objects.all(), kind, words, marks=marks, exact=True).values_list("pk", flat=True)
+        search.filter_by_search(Sealed.objects.all(), kind, words, marks=marks, exact=True).values_list("pk", flat=True)
     )
 
 
@@ -99,33 +99,33 @@ def test_marks_narrow_and_are_never_found_as_words() -> None:
 
 def test_kinds_do_not_meet() -> None:
     row = Sealed.objects.create(text="x")
-    search.index("one", row.pk, "路灯")
+    search.index_search_text("one", row.pk, "路灯")
     assert answer("路灯", kind="one") == [row.pk]
     assert answer("路灯", kind="two") == []
 
 
 def test_replaced_and_forgotten_texts_are_found_no_more() -> None:
     (key,) = put(["旧的话"])
-    search.index("t", key, "新的话")
+    search.index_search_text("t", key, "新的话")
     assert answer("旧") == []
     assert answer("新的") == [key]
-    search.forget("t", [key])
+    search.remove_from_search_index("t", [key])
     assert answer("新的") == []
     assert not Findable.objects.exists()
 
 
 def test_the_gate_and_filters_go_on_top() -> None:
     texts = put(["路灯一", "路灯二", "路灯三"])
-    rows = search.matching(Sealed.objects.filter(text__endswith="二"), "t", "路灯")
+    rows = search.filter_by_search(Sealed.objects.filter(text__endswith="二"), "t", "路灯")
     assert [row.text for row in rows] == ["路灯二"]
     assert rows.count() == 1
-    inside = Sealed.objects.filter(pk__in=search.matching(Sealed.objects.all(), "t", "三").values("pk"))
+    inside = Sealed.objects.filter(pk__in=search.filter_by_search(Sealed.objects.all(), "t", "三").values("pk"))
     assert [row.text for row in inside] == ["路灯三"]
     assert len(texts) == 3
 
 
 def ask(words: str) -> set[str]:
-    return {row.text[-12:] for row in search.matching(Sealed.objects.all(), "t", words)}
+    return {row.text[-12:] for row in search.filter_by_search(Sealed.objects.all(), "t", words)}
 
 
 def test_a_question_finds_each_spelling_in_the_index_as_it_is_stored() -> None:
@@ -148,5 +148,5 @@ def test_reading_a_question_loses_nothing_that_contains_it() -> None:
     texts = put([written(dice, dice.randint(1, 30)) + dice.choice(["", "3楼", "怎么办", "十二幢"]) for _ in range(60)])
     for text in texts.values():
         asked = text[dice.randrange(len(text)) :]
-        found = search.matching(Sealed.objects.all(), "t", asked).values_list("pk", flat=True)
+        found = search.filter_by_search(Sealed.objects.all(), "t", asked).values_list("pk", flat=True)
         assert set(found) >= set(truth(asked, texts)), repr(asked)

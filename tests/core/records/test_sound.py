@@ -34,7 +34,7 @@ def encode(folder: Path, source: str, options: str) -> bytes:
 
 def find_refusal(data: bytes) -> str:
     try:
-        sound.check(data)
+        sound.validate_recording(data)
     except sound.BadSound as bad:
         return str(bad).split("，")[0].split("。")[0]
     return ""
@@ -42,7 +42,7 @@ def find_refusal(data: bytes) -> str:
 
 @pytest.mark.parametrize("tools", ["without", pytest.param("with", marks=pytest.mark.full)])
 def test_what_is_too_long_silent_or_no_sound_is_named(tools: str) -> None:
-    assert ffmpeg.installed() == (tools == "with")
+    assert ffmpeg.is_ffmpeg_installed() == (tools == "with")
     cases = [
         (wav(60), ""),
         (amr(60), ""),
@@ -66,20 +66,22 @@ def test_what_is_too_long_silent_or_no_sound_is_named(tools: str) -> None:
 def test_each_format_is_measured_and_converted(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     options, content_type = FORMATS[name]
     data = encode(tmp_path, "sine=400:d=5", f"-metadata title=secret-place {options}")
-    assert sound.check(data).content_type == content_type
-    assert 3.9 < sound_lengths.measure_seconds(data) < 5.2
-    converted = sound.convert(data)
+    assert sound.validate_recording(data).content_type == content_type
+    assert 3.9 < sound_lengths.measure_audio_seconds(data) < 5.2
+    converted = sound.convert_to_aac(data)
     assert converted is not None
     assert b"secret-place" not in converted.data
     (tmp_path / "out").write_bytes(converted.data)
-    (stream,) = json.loads(ffmpeg.run("ffprobe", "-show_streams", "-of", "json", tmp_path / "out"))["streams"]
+    (stream,) = json.loads(ffmpeg.run_ffmpeg_tool("ffprobe", "-show_streams", "-of", "json", tmp_path / "out"))[
+        "streams"
+    ]
     assert (stream["codec_name"], stream["channels"]) == ("aac", 1)
     assert 20_000 < int(stream["bit_rate"]) < 28_000
     monkeypatch.setenv("PATH", "")
-    assert (sound.check(data).data, sound.convert(data)) == (data, None)
+    assert (sound.validate_recording(data).data, sound.convert_to_aac(data)) == (data, None)
     for size in range(0, 900, 7):  # cut off anywhere, it is kept or refused and nothing else
         with suppress(sound.BadSound):
-            sound.check(data[:size])
+            sound.validate_recording(data[:size])
 
 
 @pytest.mark.full
@@ -101,6 +103,6 @@ def test_compressed_silence_and_a_film_without_sound(tmp_path: Path, monkeypatch
     ],
 )
 def test_ranges_are_answered(rf: RequestFactory, asked: str, status: int, body: bytes, said: str | None) -> None:
-    answer = sound.serve(rf.get("/", headers={"Range": asked}), b"0123456789", "audio/mp4")
+    answer = sound.serve_recording(rf.get("/", headers={"Range": asked}), b"0123456789", "audio/mp4")
     assert (answer.status_code, answer.content, answer.get("Content-Range")) == (status, body, said)
     assert answer["Cache-Control"] == "private, no-store"

@@ -13,11 +13,11 @@ from django.http import Http404
 from django.test.utils import CaptureQueriesContext
 
 from mulin.core.gate import Viewer
-from mulin.core.records.locking import locked_or_404
+from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Entry, Once, Thread
 from mulin.core.records.transaction import FoldedTransaction, action_transaction
-from mulin.core.records.writing import Line, Writer, lines_of, writing
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.writing import EntryData, RegisterWriter, load_thread_entries, write_to_register
+from mulin.core.refusals import Refusal, require
 
 pytestmark = pytest.mark.django_db
 NOW = datetime(2026, 3, 2, 2, tzinfo=UTC)
@@ -29,23 +29,23 @@ class TillTransaction(FoldedTransaction[int]):
     """A till whose state is its balance, which must not fall below zero."""
 
     row: Thread
-    projected: list[tuple[Line, int, int]] = field(default_factory=list)
+    projected: list[tuple[EntryData, int, int]] = field(default_factory=list)
 
     @property
     def thread(self) -> Thread:
         return self.row
 
-    def check_entry(self, entry: Line) -> int:
+    def check_entry(self, entry: EntryData) -> int:
         balance = self.state + int(entry.payload["amount"])
-        need(balance >= 0, "not enough")
+        require(balance >= 0, "not enough")
         return balance
 
-    def project_entry(self, entry: Line, before: int, /) -> None:
+    def project_entry(self, entry: EntryData, before: int, /) -> None:
         self.projected.append((entry, before, self.state))
 
 
-def lock_till(writer: Writer) -> TillTransaction:
-    row = locked_or_404(Thread, kind="till")
+def lock_till(writer: RegisterWriter) -> TillTransaction:
+    row = lock_row_or_404(Thread, kind="till")
     return TillTransaction(writer, sum(line.payload["amount"] for line in writer.list_thread_entries(row)), row)
 
 
@@ -68,12 +68,12 @@ def pay(amount: int, *, by: Viewer = KEEPER, key: str = "") -> str:
 
 
 def list_amounts(till: Thread) -> list[int]:
-    return [line.payload["amount"] for line in lines_of(till)]
+    return [line.payload["amount"] for line in load_thread_entries(till)]
 
 
 @pytest.fixture(autouse=True)
 def till() -> Thread:
-    with writing(by=KEEPER, now=NOW) as writer:
+    with write_to_register(by=KEEPER, now=NOW) as writer:
         return writer.open_thread(kind="till", place_code="GH", place_path="BG/GH/", state="open", year=2026)
 
 
@@ -161,14 +161,14 @@ def test_the_rules_see_the_entry_that_the_register_will_hold(till: Thread) -> No
         held.apply_entry("paid", {"amount": 1})
         held.apply_entry("paid", {"amount": 2}, on_behalf_of="")
     expected = [
-        Line("paid", "passer-by", "unit:one", NOW, {"amount": 1}),
-        Line("paid", "passer-by", "", NOW, {"amount": 2}),
+        EntryData("paid", "passer-by", "unit:one", NOW, {"amount": 1}),
+        EntryData("paid", "passer-by", "", NOW, {"amount": 2}),
     ]
     assert [entry for entry, _before, _after in held.projected] == expected
-    assert lines_of(till) == expected
+    assert load_thread_entries(till) == expected
 
 
 def test_an_action_inside_another_folds_the_entries_queued_so_far(till: Thread) -> None:
-    with writing(by=KEEPER, now=NOW):
+    with write_to_register(by=KEEPER, now=NOW):
         assert [pay(5), pay(-5)] == ["balance 5", "balance 0"]
     assert list_amounts(till) == [5, -5]

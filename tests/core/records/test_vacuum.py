@@ -34,7 +34,7 @@ def test_what_stands_beside_the_file_is_gathered_unless_somebody_writes(
         assert rows(file) == 0
         writer.execute("BEGIN IMMEDIATE")
         writer.execute("INSERT INTO said VALUES ('又灭了')")
-        assert not vacuum.gather(file)
+        assert not vacuum.checkpoint_wal_file(file)
         writer.execute("COMMIT")
-        assert vacuum.gather(file)
+        assert vacuum.checkpoint_wal_file(file)
         assert rows(file) == 2

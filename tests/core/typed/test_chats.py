@@ -5,7 +5,7 @@ from datetime import datetime
 import pytest
 
 from mulin.core.records.days import ZONE
-from mulin.core.typed.chats import read_chat
+from mulin.core.typed.chats import parse_chat_messages
 
 NOW = datetime(2026, 12, 20, 10, tzinfo=ZONE)  # a Sunday
 LAMP = ("王阿姨", "2026-12-18 09:12", "灯坏了")
@@ -65,5 +65,7 @@ LAMP = ("王阿姨", "2026-12-18 09:12", "灯坏了")
     ],
 )
 def test_each_layout_gives_speaker_time_and_words(text, expected):
-    read = [(one.name, f"{one.at:%Y-%m-%d %H:%M}" if one.at else "", one.words) for one in read_chat(text, NOW)]
+    read = [
+        (one.name, f"{one.at:%Y-%m-%d %H:%M}" if one.at else "", one.words) for one in parse_chat_messages(text, NOW)
+    ]
     assert read == expected

@@ -3,7 +3,7 @@
 import pytest
 
 from mulin.core.refusals import Refusal
-from mulin.core.typed.sign_up_lists import read_party, read_sign_up_list
+from mulin.core.typed.sign_up_lists import parse_sign_up_list, read_party
 
 PHONE = "13800001234"
 
@@ -54,7 +54,7 @@ def test_a_withdrawal_and_a_spare_number_are_doubts():
 def test_every_kind_of_running_number_is_read_and_headings_are_set_aside():
     heading = ["#接龙", "周六剪纸，限20人", "1. 时间：10月1日 9:00", "10.1 国庆", "例 5幢302 张三 2人"]
     lines = ["1. 甲", "2.5幢302乙", "3、丙", "4）丁", "⑤ 戊", "6 己", "7庚", "8️⃣ 辛", "９．如意", "3-402 壬", "10."]
-    read = read_sign_up_list("\r\n".join([*heading, "", *lines]))
+    read = parse_sign_up_list("\r\n".join([*heading, "", *lines]))
     assert [(entry.number, entry.text) for entry in read.entries] == [
         (1, "甲"), (2, "5幢302乙"), (3, "丙"), (4, "丁"), (5, "戊"), (6, "己"), (7, "庚"), (8, "辛"), (9, "如意"),
         (None, "3-402 壬"),
@@ -64,7 +64,7 @@ def test_every_kind_of_running_number_is_read_and_headings_are_set_aside():
 
 @pytest.mark.parametrize("text", ["剪纸课接龙 1.张三 2.李四 2人，3、王五 3-201", "张三\n李四 2人\n王五 3-201"])
 def test_lists_without_line_ends_or_without_numbers(text):
-    assert [entry.text for entry in read_sign_up_list(text).entries] == ["张三", "李四 2人", "王五 3-201"]
+    assert [entry.text for entry in parse_sign_up_list(text).entries] == ["张三", "李四 2人", "王五 3-201"]
 
 
 @pytest.mark.parametrize(
@@ -90,7 +90,7 @@ def test_lists_without_line_ends_or_without_numbers(text):
     ],
 )
 def test_no_sign_up_is_lost_and_nothing_else_becomes_one(text, entries):
-    assert [entry.text for entry in read_sign_up_list(text).entries] == entries
+    assert [entry.text for entry in parse_sign_up_list(text).entries] == entries
 
 
 @pytest.mark.parametrize(
@@ -102,10 +102,10 @@ def test_no_sign_up_is_lost_and_nothing_else_becomes_one(text, entries):
     ],
 )
 def test_a_line_that_may_be_no_sign_up_is_a_doubt(text, doubted):
-    assert [bool(entry.party.doubt) for entry in read_sign_up_list(text).entries] == doubted
+    assert [bool(entry.party.doubt) for entry in parse_sign_up_list(text).entries] == doubted
 
 
 def test_the_limit_is_three_hundred_lines():
-    assert len(read_sign_up_list("1. 甲\n" * 300).entries) == 300
+    assert len(parse_sign_up_list("1. 甲\n" * 300).entries) == 300
     with pytest.raises(Refusal, match="最多粘贴 300 行"):
-        read_sign_up_list("1. 甲\n" * 301)
+        parse_sign_up_list("1. 甲\n" * 301)

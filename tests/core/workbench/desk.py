@@ -10,7 +10,7 @@ from django.urls import path
 
 from mulin.core import gate
 from mulin.core.exports import Disclosure
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 from mulin.core.workbench import (
@@ -23,7 +23,7 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
     SearchFilter,
     serve_list,
@@ -45,13 +45,13 @@ def build_year_action(people: list[Person], *, offered: bool = True) -> Action:
     return Action("改年份", set_year, YearForm, offered=offered, note="不公开。")
 
 
-@page(verb="people.read", post=True)
+@declare_page_access(verb="people.read", post=True)
 def list_people(request: Request, kind: str) -> HttpResponse:
-    rows = gate.visible(Person.objects.order_by("pk"), request.viewer, "list")
+    rows = gate.filter_visible(Person.objects.order_by("pk"), request.viewer, "list")
     listing = Listing(
         title="居民",
         rows=rows if kind == "queryset" else list(rows),
-        views=[ListView("全部"), ListView("五〇年生", "?year=1950")],
+        views=[ListTab("全部"), ListTab("五〇年生", "?year=1950")],
         filters=[
             SearchFilter("姓名", ["name"]),
             ChoiceFilter("year", "年份", [(1950, "1950 年"), (1960, "1960 年"), (1970, "1970 年")], "birth_year"),
@@ -70,9 +70,9 @@ def list_people(request: Request, kind: str) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@page(verb="people.read", post=True)
+@declare_page_access(verb="people.read", post=True)
 def show_person(request: Request, uuid: UUID) -> HttpResponse:
-    person = gate.get(Person.objects.all(), request.viewer, "read", uuid=uuid)
+    person = gate.get_visible_or_404(Person.objects.all(), request.viewer, "read", uuid=uuid)
     actions = {
         "year": build_year_action([person], offered=person.birth_year is None),
         "leave": Action("返回名单", lambda _form: "/people/queryset/", group="整理"),

@@ -9,7 +9,7 @@ import pytest
 from django.template.loader import render_to_string
 
 from mulin.core.workbench import Link, build_due_cell
-from mulin.core.workbench.record_pages import build_menu
+from mulin.core.workbench.record_pages import build_action_menu
 
 
 @pytest.mark.parametrize(
@@ -21,6 +21,8 @@ def test_a_deadline_is_worded_and_exported_as_a_day(day: int, text: str, style: 
 
 
 def test_only_paper_opens_in_a_tab_of_its_own() -> None:
-    menu = build_menu("/", {}, "", [Link("通知", "/notice.pdf", "printer"), Link("名单", "/roll/", "users-round")])
+    menu = build_action_menu(
+        "/", {}, "", [Link("通知", "/notice.pdf", "printer"), Link("名单", "/roll/", "users-round")]
+    )
     page = lxml.html.fromstring(render_to_string("cotton/ui/action_menu.html", {"menu": menu}))
     assert page.xpath("//a[@target='_blank']/@href") == ["/notice.pdf"]

@@ -4,7 +4,7 @@ import math
 
 import pytest
 
-from mulin.core.places.needs import USUAL
+from mulin.core.places.needs import DEFAULT_NEEDS
 from mulin.engines.identity import MOTIFS
 from mulin.engines.identity.symbols import SYMBOLS
 
@@ -27,7 +27,7 @@ def test_there_are_motifs_enough_and_no_two_are_alike():
 
 
 def test_every_need_that_mulin_knows_has_a_sign_of_its_own():
-    assert {need.code for need in USUAL} <= set(SYMBOLS)
+    assert {need.code for need in DEFAULT_NEEDS} <= set(SYMBOLS)
     drawn = {"".join(shape.outline.data for shape in shapes) for shapes in SYMBOLS.values()}
     assert len(drawn) == len(SYMBOLS)
 

@@ -8,7 +8,7 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions import answering, intake, matters
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.world import World
 
 WORDS, NAME, PHONE = "只有社区能看的原话甲乙丙", "王桂芳", "00000001001"
@@ -32,7 +32,7 @@ def matter(world: World, title: str, *, category: str = "shared") -> str:
         by=world.worker,
         now=now,
     )
-    answering.promise(number=number, what="修好", due=local_day(now) + timedelta(days=2), by=world.unit, now=now)
+    answering.promise(number=number, what="修好", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now)
     return number
 
 

@@ -161,7 +161,7 @@ def test_other_sites_may_read_and_nobody_may_write(world: World) -> None:
 
 
 def test_who_asks_too_often_waits(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(declaring, "A_MINUTE", 3)
+    monkeypatch.setattr(declaring, "REQUESTS_PER_MINUTE", 3)
     monkeypatch.setattr(declaring.timezone, "now", lambda: NOON)
     answers = [Client().get(f"{API}/places") for _ in range(5)]
     assert [one.status_code for one in answers] == [200, 200, 200, 429, 429]

@@ -46,7 +46,7 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
     list(twins.multiply(2 * TINY.matters, others=10, seed=SEED + 1))
     assert Matter.objects.count() == 2 * TINY.matters
     assert Voice.objects.count() > 2 * TINY.matters
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
     more = {}
     with measuring.after_writing():
         for route in routes.routes(routes.today()):

@@ -16,7 +16,7 @@ def test_a_crowd_is_whole_and_everything_is_measured() -> None:
     found = list(voice.growing((150, 400), Options(quick=True)))
     assert Voice.objects.count() > 400
     assert Matter.objects.count() > 30
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
     names = {figure.name for figure in found if figure.value is not None}
     bases = {name.partition("@")[0] for name in names}
     binding = {name.partition("@")[0] for name in contract.BINDING["voice"]}

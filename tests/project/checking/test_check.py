@@ -128,7 +128,7 @@ def test_locks_that_are_gone() -> None:
     (one,) = command.findings(NOW)
     assert (one.code, one.level) == ("locks", UNSAFE)
     assert "records_entry_no_update" in one.en
-    appendonly.install()
+    appendonly.install_append_only_triggers()
     assert codes() == {}
 
 

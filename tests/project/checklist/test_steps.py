@@ -13,9 +13,9 @@ from mulin.apps.voice.models import Route
 from mulin.apps.voice.queries.routes import suggestions
 from mulin.core.access import pending
 from mulin.core.access.models import Login
-from mulin.core.access.viewers import viewer_of
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.groups.models import Group
-from mulin.core.groups.queries import units_for
+from mulin.core.groups.queries import list_units_for_place
 from mulin.core.jobs.models import Job
 from mulin.core.places.models import Place
 from mulin.project.checklist.models import Setup
@@ -50,7 +50,7 @@ def list_ticks(client):
 
 
 def suggest(path, category):
-    return suggestions(path, [category], units=units_for(path), day=timezone.localdate())[category].unit.name
+    return suggestions(path, [category], units=list_units_for_place(path), day=timezone.localdate())[category].unit.name
 
 
 def test_a_backup_from_before_the_residents_ticks_nothing(admin):
@@ -62,7 +62,7 @@ def test_a_backup_from_before_the_residents_ticks_nothing(admin):
 
 
 def test_the_steps_tick_themselves(admin, django_capture_on_commit_callbacks):
-    assert (pending.landing(Login.objects.get()), list_ticks(admin)) == ("/desk/setup/", [])
+    assert (pending.get_landing_url(Login.objects.get()), list_ticks(admin)) == ("/desk/setup/", [])
     save(admin, "communities", lines="1、桂花社区 0571-88001234\n荷塘村")
     assert sorted(Place.objects.values_list("path", "kind")) == [
         ("BG/", "street"),
@@ -104,18 +104,18 @@ def test_the_steps_tick_themselves(admin, django_capture_on_commit_callbacks):
     said = {"community": Place.objects.get(code="GH").pk, "kind": "complaint", "key": "a" * 32, "words": "路灯不亮了"}
     assert Client().post("/say/", said).status_code == 302
     assert len(list_ticks(admin)) == 8
-    assert pending.landing(Login.objects.get(username="steward")) == "/desk/"
+    assert pending.get_landing_url(Login.objects.get(username="steward")) == "/desk/"
 
 
 def test_an_upgraded_installation_does_not_land_there(admin):
     Setup.objects.all().delete()
     let_in(name="周敏", username="steward", street_name="", code="", now=timezone.now())
-    assert pending.landing(Login.objects.get()) == "/desk/"
+    assert pending.get_landing_url(Login.objects.get()) == "/desk/"
 
 
 def test_she_can_put_the_checklist_away(admin):
     admin.post("/desk/setup/end/")
-    assert pending.landing(Login.objects.get()) == "/desk/"
+    assert pending.get_landing_url(Login.objects.get()) == "/desk/"
 
 
 def test_a_doubtful_line_is_named_and_nothing_is_stored(admin):
@@ -151,7 +151,7 @@ def test_the_administrator_of_one_community_has_no_checklist(admin):
     save(admin, "staff", lines="王芳 管理员 荷塘村 wangfang")
     login = Login.objects.get(username="wangfang")
     local = sign_in(Client(), login)
-    assert pending.landing(login) == "/desk/"
+    assert pending.get_landing_url(login) == "/desk/"
     for step in ("", "communities/", "staff/", "units/", "routes/", "phones/", "backup/", "office/", "end/"):
         assert local.get(f"/desk/setup/{step}").status_code == 404, step
 
@@ -160,7 +160,7 @@ def test_a_route_that_was_added_by_itself_is_kept(admin):
     save(admin, "communities", lines="荷塘村")
     save(admin, "units", lines="自来水公司")
     water, village, now = Group.objects.get(name="自来水公司"), Place.objects.get(code="HT"), timezone.now()
-    by = viewer_of(Login.objects.get(), today=timezone.localdate())
+    by = build_login_viewer(Login.objects.get(), today=timezone.localdate())
     add_route(
         place=village, category="school", unit=water, starts_on=timezone.localdate(), source="村里定的", by=by, now=now
     )

@@ -14,11 +14,11 @@ from django.db import connections
 from django.utils import timezone
 from pytest_django.plugin import DjangoDbBlocker
 
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.project.demo import build, routine, stories, year
 from mulin.project.settings import database
 
-TODAY = local_day(timezone.now())  # as `make demo` builds it: what looks at the clock finds the day it expects
+TODAY = to_local_date(timezone.now())  # as `make demo` builds it: what looks at the clock finds the day it expects
 FEW = build.Options(TODAY, seed=3, residents=220, communities=("HB", "CP"))
 
 

@@ -9,8 +9,8 @@ from urllib.parse import urlsplit
 from django.test import Client
 from django.urls import resolve, reverse
 
-from mulin.core.gate import PASSER_BY
-from mulin.core.pages import opens
+from mulin.core.gate import ANONYMOUS
+from mulin.core.pages import may_open_url
 from mulin.project.start import Role
 from tests.queries import MOST_REPEATS, find_repeats, statements
 from tests.trust.walking import Page
@@ -27,7 +27,7 @@ PASSED_BY = {"demo-step", "set-language", "set-size"}  # they make another visit
 @cache
 def _view(path: str) -> tuple[str, bool]:
     """Its name, and whether everybody is let in. Most links stand on every page."""
-    return resolve(urlsplit(path).path).view_name, opens(path, PASSER_BY)
+    return resolve(urlsplit(path).path).view_name, may_open_url(path, ANONYMOUS)
 
 
 def _repeats(client: Client, path: str) -> dict[str, int]:
@@ -70,7 +70,7 @@ def walk(role: Role, *, each: int = 1, strolls: bool = True) -> None:
         shut += [
             f"form to {form.action} on {path}"
             for form in page.forms()
-            if form.method == "post" and not opens(form.action, viewer)
+            if form.method == "post" and not may_open_url(form.action, viewer)
         ]
     assert not shut, "\n".join(shut)
     assert not costly, "\n".join(costly)

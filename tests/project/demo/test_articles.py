@@ -15,7 +15,7 @@ NAMED = {plan.name: f"BG/{plan.code}/" for plan in COMMUNITIES} | {"百果街道
 
 
 def test_every_article_reads_as_it_is_meant() -> None:
-    known = notation.Known({str(figure.title): figure.key for figure in figures.every()}, NAMED, "BG/")
+    known = notation.Known({str(figure.title): figure.key for figure in figures.list_quotable_figures()}, NAMED, "BG/")
     told = {story.key for story in stories.load()}
     used = set()
     for raw in articles.load():

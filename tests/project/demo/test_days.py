@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from pytest_django.plugin import DjangoDbBlocker
 
-from mulin.core.records.days import midnight
+from mulin.core.records.days import start_of_day
 from mulin.project.cli import main
 from mulin.project.demo import build
 from mulin.project.start import KEEPER, ROLES, Role
@@ -38,7 +38,7 @@ def test_every_door_opens_on(
     monkeypatch: pytest.MonkeyPatch,
     django_db_blocker: DjangoDbBlocker,
 ) -> None:
-    time_machine.move_to((midnight(today) + timedelta(hours=10)).timestamp())
+    time_machine.move_to((start_of_day(today) + timedelta(hours=10)).timestamp())
     settings.MULIN_MODE = "demo"
     monkeypatch.setenv("MULIN_MODE", "demo")
     monkeypatch.setattr(build, "Options", partial(build.Options, communities=("GH", "HB")))

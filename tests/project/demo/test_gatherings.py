@@ -7,9 +7,9 @@ from mulin.apps.deliberation.rules import room
 from mulin.apps.voice.models import Matter, Voice
 from mulin.core.meetings import queries as meetings
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.rules import PLAIN, why
-from mulin.core.records.days import local_day, midnight
-from mulin.core.records.writing import lines_of
+from mulin.core.meetings.rules import NO_PROCEDURE, list_action_violations
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.records.writing import load_thread_entries
 from mulin.project.demo import build, year
 from mulin.project.demo.telling import number_of
 
@@ -35,7 +35,7 @@ def test_forty_of_forty_voices_are_reached_from_the_result_and_back(demo: build.
 
 def test_the_council_lost_its_quorum_at_nineteen_forty_two_and_was_called_again(demo: build.Built) -> None:
     resolution = Resolution.objects.get(matters__number=number_of("estate-parking"))
-    meeting, said = room.fold(lines_of(resolution.meeting.thread))
+    meeting, said = room.fold(load_thread_entries(resolution.meeting.thread))
     (broken,) = meeting.broken
     assert (broken.entitled, broken.present, meeting.sitting) == (21, 13, 2)
     (motion,) = said.motions.values()
@@ -50,7 +50,7 @@ def test_one_promise_was_late_and_one_judged_not_solved_and_reopened(demo: build
     matter = Matter.objects.get(thread__number=number)
     late = [row for row in matter.commitments.all() if row.delivered_at and row.delivered_at.date() > row.due_on]
     assert len(duties) == 3
-    done = [local_day(duty.done_at) > duty.due_on for duty in duties]  # type: ignore[arg-type]
+    done = [to_local_date(duty.done_at) > duty.due_on for duty in duties]  # type: ignore[arg-type]
     assert done == [False, False, True], "each stays done on its day, also when the matter is reopened"
     assert len(late) == 1
     judged = Appraisal.objects.filter(duty=duties.last().uuid)  # type: ignore[union-attr]
@@ -84,10 +84,12 @@ def test_every_count_of_the_year_comes_out_the_same_by_plain_arithmetic(demo: bu
 
 def test_a_council_can_be_held_today_and_a_talk_is_still_to_come(demo: build.Built) -> None:
     _election, council, talk = Meeting.objects.filter(state="noticed").order_by("starts_at").select_related("thread")
-    now = midnight(demo.today) + year.MORNING
-    state = meetings.state(council)
-    assert (local_day(council.starts_at), len(state.roll)) == (demo.today, 9)  # type: ignore[arg-type]
-    missing = [one.code for one in why(state.procedure or PLAIN, state, "open", now) if one.blocks]
+    now = start_of_day(demo.today) + year.MORNING
+    state = meetings.load_meeting_state(council)
+    assert (to_local_date(council.starts_at), len(state.roll)) == (demo.today, 9)  # type: ignore[arg-type]
+    missing = [
+        one.code for one in list_action_violations(state.procedure or NO_PROCEDURE, state, "open", now) if one.blocks
+    ]
     assert missing == [], "its doors are open"
     assert talk.starts_at > now  # type: ignore[operator]
-    assert all(notice.photo for row in (council, talk) for notice in meetings.state(row).notices)
+    assert all(notice.photo for row in (council, talk) for notice in meetings.load_meeting_state(row).notices)

@@ -17,8 +17,8 @@ from mulin.apps.reports.queries.overview import count_overview
 from mulin.apps.voice.models import Matter
 from mulin.core.gate import Grant, Viewer
 from mulin.core.jobs.models import Job
-from mulin.core.jobs.running import run_one
-from mulin.core.places.queries import community_path
+from mulin.core.jobs.running import run_next_job
+from mulin.core.places.queries import get_community_path
 from mulin.project.demo import build, english, papers, telling
 from tests.project.demo.conftest import Home, lives_in
 
@@ -36,7 +36,7 @@ def test_every_whole_month_of_the_trend_has_matters(demo: build.Built, place: st
 
 
 def test_activities_take_place_in_many_communities(demo: build.Built) -> None:
-    assert len({community_path(path) for path in Activity.objects.values_list("place_path", flat=True)}) >= 9
+    assert len({get_community_path(path) for path in Activity.objects.values_list("place_path", flat=True)}) >= 9
 
 
 def test_every_matter_and_activity_has_an_english_title(demo: build.Built) -> None:
@@ -79,5 +79,5 @@ def test_the_worker_prints_one_issue_however_often_the_demo_starts(
         Job.objects.all().delete()  # last night's jobs, which would run first
         for _start in range(2):
             papers.ask_for_issue(8123)
-            run_one(timezone.now)
+            run_next_job(timezone.now)
         assert list(Issue.objects.values_list("state", "site")) == [("printed", "http://127.0.0.1:8123")]

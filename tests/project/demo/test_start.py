@@ -9,7 +9,7 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.project.demo import build
 from mulin.project.demo.cast import PASSWORD
 from mulin.project.start import ROLES, card_and_pin, slip_of, slip_story
@@ -64,7 +64,7 @@ def test_there_is_no_other_role(visitor: Client) -> None:
 
 def test_it_gives_the_day_of_a_list_that_lets_one_elect_today(visitor: Client) -> None:
     listed = timezone.localdate() - timedelta(days=20)
-    assert f"选民名单是 {short_day(listed)} 贴出的" in visitor.get(reverse("demo")).text
+    assert f"选民名单是 {format_short_date(listed)} 贴出的" in visitor.get(reverse("demo")).text
 
 
 def test_the_slip_waits_to_be_judged(visitor: Client) -> None:

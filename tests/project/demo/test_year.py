@@ -19,12 +19,12 @@ from mulin.apps.voice.rules.matter import Outcome, Phase
 from mulin.core import measuring
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.queries import OVER
+from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.records import checks
-from mulin.core.records.days import local_day, midnight
-from mulin.core.records.definitions import shifted
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.records.definitions import shift_month
 from mulin.core.records.models import Attachment, Day, Entry, Measured
 from mulin.project.demo import build, diaries, hotline, year
 from mulin.project.tick import tick
@@ -48,7 +48,7 @@ def test_it_is_a_year_of_life(demo: build.Built, all_stories: list[object]) -> N
 def test_one_election_is_over_and_one_is_today(demo: build.Built) -> None:
     over, coming = Election.objects.order_by("starts_at")
     assert (over.phase, over.boxes.count(), over.candidates.exclude(office=None).count()) == ("done", 4, 5)
-    assert (coming.phase, local_day(coming.starts_at), coming.candidates.count()) == ("preparing", demo.today, 7)
+    assert (coming.phase, to_local_date(coming.starts_at), coming.candidates.count()) == ("preparing", demo.today, 7)
     assert of(coming).headcount == (41, 38)
 
 
@@ -62,18 +62,18 @@ def test_eleven_hundred_are_paired_and_hours_were_earned_everywhere(demo: build.
 
 
 def test_twelve_months_are_kept_and_the_last_is_the_same_when_counted_again(demo: build.Built) -> None:
-    month = shifted(demo.today, -1)
+    month = shift_month(demo.today, -1)
     assert Measured.objects.values("month").distinct().count() == 12
     assert Measured.objects.filter(key="respect", place="BG/").count() == 2
-    assert recount.of(measuring.count(month, "BG/")) == recount.Recount(month).sums
+    assert recount.of(measuring.compute_monthly_indicators(month, "BG/")) == recount.Recount(month).sums
 
 
 def test_nothing_is_wrong_with_it(demo: build.Built) -> None:
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_every_day_until_yesterday_is_sealed(demo: build.Built) -> None:
-    today = local_day(timezone.now())
+    today = to_local_date(timezone.now())
     days = list(Day.objects.order_by("date").values_list("date", flat=True))
     assert TODAY - timedelta(days=1) <= days[-1] < max(TODAY, today)  # a visitor of a later day seals the days before
     assert days == [days[0] + timedelta(days=step) for step in range(len(days))]
@@ -83,7 +83,7 @@ def test_every_day_until_yesterday_is_sealed(demo: build.Built) -> None:
 def test_time_only_goes_forward(demo: build.Built) -> None:
     moments = list(Entry.objects.order_by("seq").values_list("at", flat=True))
     assert moments == sorted(moments)
-    assert local_day(moments[-1]) <= max(TODAY, local_day(timezone.now()))
+    assert to_local_date(moments[-1]) <= max(TODAY, to_local_date(timezone.now()))
 
 
 def test_something_waits_at_every_stage(demo: build.Built) -> None:
@@ -96,7 +96,7 @@ def test_something_waits_at_every_stage(demo: build.Built) -> None:
     stack = Voice.objects.filter(stack__isnull=False)
     assert stack.count() >= 3
     assert not stack.exclude(slip_printed_at=None).exists()
-    assert Meeting.objects.filter(state__in=OVER).count() >= 3
+    assert Meeting.objects.filter(state__in=HELD_STATES).count() >= 3
 
 
 def test_hotline_tickets_have_deadlines_that_rule(demo: build.Built) -> None:
@@ -108,7 +108,7 @@ def test_hotline_tickets_have_deadlines_that_rule(demo: build.Built) -> None:
         (False, True),
     ]
     promised = Matter.objects.get(ticket_due_at__isnull=False, phase=Phase.PROMISED)
-    assert promised.due_at == promised.ticket_due_at < midnight(promised.commitments.get().due_on)
+    assert promised.due_at == promised.ticket_due_at < start_of_day(promised.commitments.get().due_on)
 
 
 def test_danger_is_answered_within_two_hours(demo: build.Built) -> None:
@@ -162,7 +162,7 @@ def test_it_can_be_built_into_the_database_of_the_run(head_of_another: Head) -> 
     assert _head() == head_of_another
     assert head_of_another[0] > 200
     said = Entry.objects.count()
-    tick(midnight(TODAY) + year.MORNING)
+    tick(start_of_day(TODAY) + year.MORNING)
     assert Entry.objects.count() == said  # what falls due was done already; doing it again changes nothing
     assert Matter.objects.filter(outcome=Outcome.SOLVED).count() >= 3
 
@@ -171,7 +171,7 @@ def test_it_can_be_built_into_the_database_of_the_run(head_of_another: Head) -> 
 @pytest.mark.django_db
 def test_a_build_that_does_not_verify_fails_loudly(monkeypatch: pytest.MonkeyPatch) -> None:
     found = checks.Finding("#1", "不对")
-    monkeypatch.setattr(checks, "findings", lambda: iter([found]))
+    monkeypatch.setattr(checks, "run_integrity_checks", lambda: iter([found]))
     monkeypatch.setattr(year, "live", lambda *_args, **_words: None)
     with pytest.raises(build.DemoIsWrong, match="#1"):
         build.fill(build.Options(TODAY, residents=60, communities=("CP",)))

@@ -212,7 +212,7 @@ def test_the_hourly_job_reads_every_street_and_the_page_asks_no_more_for_more(st
     now = timezone.now()
     for _twice in range(2):
         reading.ask_due(now)
-    assert running.run_one(timezone.now).told == '{"answered":6,"silent":1}'
+    assert running.run_next_job(timezone.now).told == '{"answered":6,"silent":1}'
     assert (Job.objects.count(), total(office)[0]) == (1, 12)
     with statements() as many:
         office.get(PAGE)

@@ -14,7 +14,7 @@ from mulin.apps.reports.queries.overview import TOTAL, count_overview
 from mulin.apps.voice.actions import answering, judging
 from mulin.apps.voice.models import Commitment
 from mulin.core import measuring
-from mulin.core.access.actions import make_key, revoke_key
+from mulin.core.access.actions import create_api_key, revoke_api_key
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.jobs import running
 from mulin.core.records.models import Thread
@@ -30,7 +30,7 @@ PARTS = ("status", "history", "figures", "distances", "methods")
 
 
 def issue(world, scope="district.read"):
-    made = make_key(world.street, name="区里", scope=scope, by=SYSTEM, now=timezone.now())
+    made = create_api_key(world.street, name="区里", scope=scope, by=SYSTEM, now=timezone.now())
     return made, Client(headers={"Authorization": f"Bearer {made.token}"})
 
 
@@ -45,7 +45,7 @@ def test_only_a_district_key_in_force_opens_it_and_its_use_is_shown(world, offic
     headers = district.get(f"{shapes.ROOT}/status").headers
     assert (headers["Cache-Control"], "Access-Control-Allow-Origin" in headers) == ("private, no-store", False)
     assert "来自 127.0.0.1，累计 6 次" in signed_in("gh-colleague", "steward", world.street).get("/desk/keys/").text
-    revoke_key(made.row, world.street, by=SYSTEM, now=timezone.now())
+    revoke_api_key(made.row, world.street, by=SYSTEM, now=timezone.now())
     assert statuses(district) == {401}
     assert shapes.ROOT not in Client().get("/api/").text
 
@@ -59,7 +59,7 @@ def test_the_counts_equal_the_overview_include_private_matters_and_hold_no_words
     Thread.objects.filter(number=numbers[2]).update(public=False)
     district = issue(world)[1]
     with time_machine.travel(now + timedelta(days=31)):
-        measuring.keep(now=timezone.now())
+        measuring.store_monthly_indicators(now=timezone.now())
         answers = {part: district.get(f"{shapes.ROOT}/{part}") for part in PARTS}
         own = count_overview(world.clerk, span=12, now=timezone.now())
     figures = validation.read_figures(answers["figures"].json(), [month.text for month in own.year.months])
@@ -111,7 +111,7 @@ def test_the_district_passes_a_card_on_and_drops_a_withdrawn_one(start, office):
     assert url in office.get("/desk/district/methods/").text
     for _twice in range(2):
         assert office.post(url, {"do": "send", "streets": [row.uuid]}).status_code == 302
-    running.run_one(timezone.now)
+    running.run_next_job(timezone.now)
     read_all()
     assert (target.received, Delivery.objects.get().state) == ([card_file()], "waiting")
     source.files = []

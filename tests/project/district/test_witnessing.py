@@ -68,7 +68,7 @@ def test_an_alarm_is_told_acknowledged_and_kept_with_the_first_code(start, offic
     street.days["2026-01-02"] = "BBBB-BBBB-BBBB"
     read_all()
     assert Alarm.objects.count() == 2
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_an_overtaken_answer_is_dropped(start):

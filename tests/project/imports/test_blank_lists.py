@@ -6,7 +6,7 @@ import pytest
 from django.utils import timezone, translation
 
 from mulin.apps.collective.actions.books import open_books
-from mulin.core.csv_export import as_csv
+from mulin.core.csv_export import build_csv
 from mulin.core.gate import SYSTEM
 from mulin.project.imports import hints
 from mulin.project.imports.lists import KINDS
@@ -24,7 +24,7 @@ def test_a_blank_list_comes_back_with_its_plain_heads(code: str, language: str) 
     with translation.override(language):
         heads, labels = hints.heads(KINDS[code]), [str(one.label) for one in KINDS[code].fields if one.offered]
     assert heads != labels
-    sheet = read(as_csv([heads, ["甲"] * len(heads)]))
+    sheet = read(build_csv([heads, ["甲"] * len(heads)]))
     assert list(sheet.head) == labels
     assert len(sheet.lines) == 1
 
@@ -38,7 +38,7 @@ def test_every_word_that_is_offered_is_read(language: str, colon: str, mark: str
         for kind, field, hint in lists:
             words = [*hint.partition(colon)[2].split(mark), "城堡"]
             rows = [[word if one == field else "甲" for one in kind.fields if one.offered] for word in words]
-            sheet = read(as_csv([hints.heads(kind), *rows]))
+            sheet = read(build_csv([hints.heads(kind), *rows]))
             plan = kind.make(by=SYSTEM, now=timezone.now()).check(sheet, guess(kind.fields, sheet.head))
             assert [words[one.line - 2] for one in plan.problems if one.column == field.label] == ["城堡"], hint
 

@@ -9,10 +9,10 @@ from mulin.apps.care.models import Assessment, Helper, Pair
 from mulin.apps.voice.models import Voice
 from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM
-from mulin.core.groups.actions import join
+from mulin.core.groups.actions import add_group_member
 from mulin.core.groups.models import Group
 from mulin.core.notifications.models import Notification
-from mulin.core.people.actions import mark_left
+from mulin.core.people.actions import record_departure
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.records import checks
@@ -34,7 +34,7 @@ CLOSED = {"secret:是否保密": "secret", "state:办理状态:已办结": "answ
 @pytest.fixture
 def world():
     yield build()
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.mark.parametrize("known", [True, False])
@@ -48,7 +48,7 @@ def test_the_day_of_an_import_is_not_shown_as_the_day_of_leaving(world, known):
     page = client.get(record).content.decode()
     assert ("日期不详" in page, "起不在这里住" in page) == (True, False)
 
-    mark_left(person=person, on=date(2025, 3, 1), by=SYSTEM, now=NOON)
+    record_departure(person=person, on=date(2025, 3, 1), by=SYSTEM, now=NOON)
     page = client.get(record).content.decode()
     assert ("日期不详" in page, "2025年3月1日起不在这里住" in page) == (False, True)
 
@@ -106,7 +106,7 @@ def test_a_second_list_of_facilities_adds_its_rows(world):
 def test_units_that_were_dissolved(world):
     text = "名称,类别,社区,状态\n青松超市,企业,GH,{0}\n白云药房,企业,GH,{0}\n"
     bring("units", text.format("存续"))
-    join(group=Group.objects.get(name="白云药房"), person=world.li, by=SYSTEM, now=NOON)
+    add_group_member(group=Group.objects.get(name="白云药房"), person=world.li, by=SYSTEM, now=NOON)
     closed, answers = text.format("注销") + "红叶饭店,企业,GH,注销\n", {"state:状态:注销": "ended"}
     ended = Group.objects.exclude(ended_on=None).order_by("pk").values_list("name", flat=True)
     assert bring("units", closed, answers) == (1, 1, 0, "白云药房还有成员或者任职的人。请到“单位”里撤销。")

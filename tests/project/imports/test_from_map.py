@@ -12,7 +12,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.places import walking
 from mulin.core.places.actions import add_place
 from mulin.core.places.models import Facility, Place
-from mulin.core.practices.state import get_switches
+from mulin.core.practices.state import get_feature_switches
 from mulin.project import cli
 from mulin.project.imports import undoing
 from mulin.project.imports.models import Import
@@ -63,7 +63,7 @@ def world() -> World:
     cache.clear()
     made = build()
     Place.objects.update(lat_e7=None, lon_e7=None)
-    walking.changed()
+    walking.invalidate_walking_map()
     office = signed_in("office-1", "office", made.street)
     upload(office, MAP)
     assert office.get(FACILITIES).status_code == 302, "the map is not in use yet"
@@ -115,4 +115,4 @@ def test_a_building_is_placed_only_where_estate_and_number_leave_no_doubt(world:
 def test_a_street_made_by_the_map_command_starts_small(tmp_path) -> None:
     (tmp_path / "map.osm").write_bytes(MAP)
     assert cli.main(["import", "streets", str(tmp_path / "map.osm")]) == 0
-    assert [get_switches().is_on(code, "JD/") for code in ("notices", "nearby", "care")] == [True, True, False]
+    assert [get_feature_switches().is_on(code, "JD/") for code in ("notices", "nearby", "care")] == [True, True, False]

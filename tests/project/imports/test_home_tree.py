@@ -11,7 +11,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.places.actions import add_place
 from mulin.core.places.models import Place
-from mulin.core.places.queries import by_address
+from mulin.core.places.queries import find_place_by_address
 from mulin.project.imports import history, undoing
 from mulin.project.imports.lists import KINDS, ask_questions, bring_in
 from mulin.project.imports.returned import without_reasons
@@ -56,7 +56,7 @@ def list_homes():
 def test_one_address_column_makes_the_tree_once_and_is_undone():
     plan, source = bring(MIXED)
     assert (plan.problems, list_homes()) == ([], list(HOMES.values()))
-    assert [by_address("BG/GH/", text).name for text in ("人民路12号", "3组5号")] == ["人民路12号", "3组5号"]
+    assert [find_place_by_address("BG/GH/", text).name for text in ("人民路12号", "3组5号")] == ["人民路12号", "3组5号"]
     again = bring(MIXED)[0]
     assert (again.problems, again.same, Place.objects.count()) == ([], 6, 12)
     undoing.undo(source, by=SYSTEM, now=timezone.now())
@@ -120,7 +120,7 @@ def test_an_estate_is_not_taken_for_its_second_phase():
     bring("姓名,住址\n赵春兰,桂花园二期3幢201\n")
     bring("姓名,住址\n钱秋生,桂花园3幢201\n", **{"buildings:GH": "create"})
     assert list_homes() == ["BG/GH/GHYE/3/201/", "BG/GH/GHY/3/201/"]
-    assert by_address("BG/GH/", "桂花园3幢201").path == "BG/GH/GHY/3/201/"
+    assert find_place_by_address("BG/GH/", "桂花园3幢201").path == "BG/GH/GHY/3/201/"
 
 
 def test_a_row_that_may_be_in_two_estates_goes_back_unless_she_says_which():

@@ -18,7 +18,7 @@ from django.utils import timezone
 
 from mulin.apps.voice.models import Voice
 from mulin.core.gate import SYSTEM
-from mulin.core.jobs.running import run_one
+from mulin.core.jobs.running import run_next_job
 from mulin.core.places.models import Place
 from mulin.core.records import checks
 from mulin.project import messages
@@ -75,7 +75,7 @@ def child(word: str) -> None:
         bring(Path(where))
     else:
         settings.MEDIA_ROOT = where
-        run_one(lambda: timezone.now() + timedelta(hours=int(hours)))
+        run_next_job(lambda: timezone.now() + timedelta(hours=int(hours)))
 
 
 @pytest.mark.django_db(transaction=True)
@@ -98,7 +98,7 @@ def test_who_is_killed_in_the_middle_loses_nothing_and_doubles_nothing(tmp_path:
         list(cradle.child(f"4 {settings.MEDIA_ROOT}"))
     assert words() == every(ALL)
     assert sum(Import.objects.values_list("new", flat=True)) == ALL, "and every one can be undone"
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.mark.django_db(transaction=True)

@@ -14,7 +14,7 @@ from mulin.project.urls import urlpatterns as root
 from tests.core.nouns import build, client
 from tests.queries import no_query_per_row
 
-handler404 = "mulin.portal.errors.not_found"
+handler404 = "mulin.portal.errors.handle_not_found"
 urlpatterns = [path("", include("mulin.project.imports.urls")), *root]
 pytestmark = [pytest.mark.django_db, pytest.mark.urls(__name__)]
 ADDRESS = "/desk/import/people/"

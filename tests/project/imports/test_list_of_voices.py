@@ -11,9 +11,9 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.voice.models import Voice
-from mulin.core.jobs.running import run_one
+from mulin.core.jobs.running import run_next_job
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 from mulin.core.records import checks
 from mulin.project.imports import staging
 from mulin.project.imports.lists import KINDS
@@ -36,7 +36,7 @@ def bring(browser: Client, text: str) -> tuple[str, str]:
     form = re.search(r'<form method="post">.*?</form>', page, re.DOTALL)
     assert form, page
     job = str(browser.post(staged, dict(re.findall(r'name="(\w+)" value="(\w+)"', form[0])))["Location"])
-    run_one(timezone.now)
+    run_next_job(timezone.now)
     return staged, job
 
 
@@ -68,11 +68,11 @@ def test_three_broken_rows_stay_out_and_the_others_come_in_once(world: World, mo
     _staged, job = bring(worker, HEAD + "\n".join(good))
     assert re.findall(r"<b>(\d+)</b>", worker.get(job).content.decode()) == ["0", "0", "12", "0"]
     assert list(staging.folder().glob("*.json")) != []  # the first upload waits a day for who mends it
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_community_is_meant_where_a_compound_bears_its_name(world: World) -> None:
-    name = {"name": "桂花新村", "name_key": name_key("桂花新村")}
+    name = {"name": "桂花新村", "name_key": build_name_key("桂花新村")}
     Place.objects.create(kind=Kind.COMPOUND, code="BY", path=f"{world.gh.path}BY/", parent=world.gh, **name)
     bring(signed_in("gh-worker", "worker", world.gh), "内容,社区\n路灯坏了,桂花新村\n")
     assert Voice.objects.get().place == world.gh

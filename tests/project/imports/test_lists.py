@@ -5,7 +5,7 @@ from mulin.core.groups.models import Group
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Household, Person
 from mulin.core.places import queries
-from mulin.core.places.actions import door
+from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Kind, Place
 from mulin.core.refusals import Refusal
 from mulin.project.imports.atlas import Atlas
@@ -216,7 +216,7 @@ PLACES = (
 
 def test_a_tree_of_places(town):
     assert counts(run("places", PLACES)) == (6, 0, 1)
-    assert queries.by_address("BG/HT/", "荷塘苑8-101").path == "BG/HT/A/8/101/"
+    assert queries.find_place_by_address("BG/HT/", "荷塘苑8-101").path == "BG/HT/A/8/101/"
     lotus = Place.objects.get(code="HT")
     assert (lotus.lat_e7, lotus.lon_e7, lotus.name_en, lotus.parent) == (
         301000000,
@@ -232,7 +232,7 @@ def test_a_tree_of_places(town):
 
 def test_places_from_nothing():
     assert counts(run("places", PLACES)) == (7, 0, 0)
-    assert queries.street().name == "百果街道"
+    assert queries.find_subdistrict().name == "百果街道"
 
 
 def test_what_is_wrong_with_places(town):
@@ -300,7 +300,7 @@ def test_a_fault_in_the_middle_leaves_nothing(town, monkeypatch):
     def broken(**_):
         raise Refusal("断电")
 
-    monkeypatch.setattr("mulin.project.imports.people.register_many", broken)
+    monkeypatch.setattr("mulin.project.imports.people.bulk_register_people", broken)
     with pytest.raises(Refusal):
         run("people", PEOPLE)
     assert Place.objects.filter(kind=Kind.DOOR).count() == 1
@@ -334,14 +334,14 @@ def test_the_atlas_finds_what_the_database_finds(town, text):
         home = atlas.resolve_address(atlas.find_place_by_name("GH"), text, "door")
     except Wrong:
         home = None
-    found = queries.by_address("BG/GH/", text)
+    found = queries.find_place_by_address("BG/GH/", text)
     assert (home.place if home and home.door is None else None) == found
     if found is None:
         if home is None:
             with pytest.raises(Refusal):
-                door(community=town.gh, text=text, by=SYSTEM, now=NOW)
+                get_or_create_door(community=town.gh, text=text, by=SYSTEM, now=NOW)
         else:
-            assert door(community=town.gh, text=text, by=SYSTEM, now=NOW).path == home.path
+            assert get_or_create_door(community=town.gh, text=text, by=SYSTEM, now=NOW).path == home.path
 
 
 def test_a_long_list_asks_few_questions(town, django_assert_max_num_queries):

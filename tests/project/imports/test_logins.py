@@ -8,7 +8,7 @@ import pytest
 from django.utils import timezone
 
 from mulin.core.access import actions
-from mulin.core.access.actions.slips import waiting
+from mulin.core.access.actions.slips import list_logins_without_password
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.refusals import WrongPassword
 from mulin.core.gate import SYSTEM, Grant, Viewer
@@ -68,7 +68,7 @@ def test_a_steward_of_one_community_stays_in_it(world):
     bring("周强,社工,GH,zq,\n周强,街道办,,zq,\n")
     plan, _source = bring("王芳,社工,GH,,\n李明,社工,YX,,\n郑好,管理员,,,\n", local)
     assert [one.line for one in plan.problems] == [3, 4]
-    assert {"王芳", "zq"} & {one.username for one in waiting(local)} == {"王芳"}
+    assert {"王芳", "zq"} & {one.username for one in list_logins_without_password(local)} == {"王芳"}
 
 
 def test_slips_open_the_door_until_the_list_is_undone(world):
@@ -81,11 +81,13 @@ def test_slips_open_the_door_until_the_list_is_undone(world):
     slips = dict(re.findall(r'登录名 <b>(.*?)</b>.*?"number">(.*?)</b>', sheet.text))
     assert steward.post("/desk/logins/slips/", {"key": key, "again": world.gh.title}).status_code == 302
     actions.set_password(enters("王芳", slips["王芳"]), password="桂花开了满街都很香啊", by=SYSTEM)
-    assert "王芳" not in {one.username for one in waiting(Viewer(grants=(Grant("access.manage", "BG/"),)))}
+    assert "王芳" not in {
+        one.username for one in list_logins_without_password(Viewer(grants=(Grant("access.manage", "BG/"),)))
+    }
     undoing.undo(source, by=SYSTEM, now=timezone.now())
     assert [one.who for one in undoing.stays(source)] == ["王芳"]
     assert not RoleGrant.objects.filter(role="worker", ended_at=None).exists()
     with pytest.raises(WrongPassword):
         enters("李明", slips["李明"])
     assert bring("李明,社工,GH,,\n")[0].new == 1
-    assert not [one for one in checks.findings() if "worker" in str(one)]
+    assert not [one for one in checks.run_integrity_checks() if "worker" in str(one)]

@@ -14,9 +14,9 @@ from django.utils import timezone
 
 from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM
-from mulin.core.jobs.kinds import figures_of
+from mulin.core.jobs.kinds import list_job_counters
 from mulin.core.jobs.models import Job, State
-from mulin.core.jobs.running import run_one
+from mulin.core.jobs.running import run_next_job
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.project.imports import background, past, preview, staging
@@ -74,17 +74,19 @@ def test_from_the_button_to_the_people(worker: Any) -> None:
     _staged, job = bring(worker, the_list())
     assert not Person.objects.exists()
     assert "排着队" in worker.get(job).content.decode()
-    done = run_one(timezone.now)
+    done = run_next_job(timezone.now)
     assert done is not None
     assert (done.state, done.done, done.size) == (State.DONE, ROWS, ROWS)
-    assert [number for _word, number in figures_of(done)] == [ROWS, 0, 0, 0]
+    assert [number for _word, number in list_job_counters(done)] == [ROWS, 0, 0, 0]
     assert Person.objects.count() == ROWS
     assert "看看存了什么" in worker.get(job).content.decode()
     assert Import.objects.get().new == ROWS
     assert list(staging.folder().iterdir()) == []
     _staged, again = bring(worker, the_list())
-    run_one(timezone.now)
-    assert figures_of(Job.objects.get(uuid=UUID(again.split("/")[-2])))[2][1] == ROWS, "the same list changes nothing"
+    run_next_job(timezone.now)
+    assert list_job_counters(Job.objects.get(uuid=UUID(again.split("/")[-2])))[2][1] == ROWS, (
+        "the same list changes nothing"
+    )
 
 
 def test_a_short_list_is_brought_in_at_once(worker: Any) -> None:
@@ -103,9 +105,9 @@ def test_the_same_press_twice_is_one_job(worker: Any) -> None:
 
 def test_good_rows_come_in_and_the_page_says_which_did_not(worker: Any) -> None:
     staged, _job = bring(worker, the_list(wrong=2))
-    done = run_one(timezone.now)
+    done = run_next_job(timezone.now)
     assert done is not None
-    assert [number for _word, number in figures_of(done)] == [ROWS - 2, 0, 0, 2]
+    assert [number for _word, number in list_job_counters(done)] == [ROWS - 2, 0, 0, 2]
     page = worker.get(staged, follow=True).content.decode()
     assert "有 2 行没有存进去" in page
     assert [f"第 {line} 行" in page for line in (2, 3, 4)] == [True, True, False]
@@ -115,7 +117,7 @@ def test_good_rows_come_in_and_the_page_says_which_did_not(worker: Any) -> None:
 def test_a_long_list_without_one_good_row_stores_nothing(worker: Any) -> None:
     staged = upload(worker, the_list(wrong=ROWS))
     job = worker.post(staged, {"name": "0", "door": "1", "whose": "GH"})["Location"]
-    done = run_one(timezone.now)
+    done = run_next_job(timezone.now)
     assert done is not None
     assert (done.state, done.refused) == (State.FAILED, True)
     assert (Person.objects.count(), Import.objects.count()) == (0, 0)
@@ -125,10 +127,10 @@ def test_a_long_list_without_one_good_row_stores_nothing(worker: Any) -> None:
 
 def test_a_long_list_is_undone_in_the_background(worker: Any) -> None:
     bring(worker, the_list())
-    run_one(timezone.now)
+    run_next_job(timezone.now)
     page = f"/desk/import/past/{Import.objects.get().uuid}/"
     job = worker.post(f"{page}undo/")["Location"]
-    run_one(timezone.now)
+    run_next_job(timezone.now)
     assert "看看撤销了什么" in worker.get(job).content.decode()
     assert "登记和导入以前一样" in worker.get(page).content.decode()
     assert not Person.objects.exists()
@@ -146,10 +148,10 @@ def test_a_row_that_fits_no_more_is_left_out_and_told(
             add_person(name="住户30", place=town.at("3-130"), birth_year=year, by=SYSTEM, now=timezone.now())
 
     monkeypatch.setattr(background, "_check", then_somebody_registers)
-    run_one(timezone.now)
+    run_next_job(timezone.now)
     done = Job.objects.get()
     assert done.state == State.DONE
-    assert [number for _word, number in figures_of(done)] == [ROWS - 1, 0, 0, 1]
+    assert [number for _word, number in list_job_counters(done)] == [ROWS - 1, 0, 0, 1]
     assert "第 32 行" in worker.get(staged, follow=True).content.decode()
 
 
@@ -163,7 +165,7 @@ def test_what_is_gone_in_the_meantime(worker: Any, gone: str) -> None:
         Login.objects.filter(pk=login.pk).update(is_active=False)
     else:
         login.role_grants.all().delete()
-    done = run_one(timezone.now)
+    done = run_next_job(timezone.now)
     assert done is not None
     assert done.state == State.FAILED
     assert not Person.objects.exists()
@@ -172,8 +174,8 @@ def test_what_is_gone_in_the_meantime(worker: Any, gone: str) -> None:
 def test_no_name_in_the_row_of_the_job(worker: Any) -> None:
     bring(worker, the_list(wrong=1))
     bring(worker, the_list())
-    run_one(timezone.now)
-    run_one(timezone.now)
+    run_next_job(timezone.now)
+    run_next_job(timezone.now)
     assert "住户" not in str(list(Job.objects.values_list()))
     assert "名单.csv" not in str(list(Job.objects.values_list()))
 
@@ -194,14 +196,14 @@ def child(word: str) -> None:
     KINDS["people"] = replace(KINDS["people"], batch=3)
 
     def aloud(**what: Any) -> Any:
-        done = actions.register_many(**what)
+        done = actions.bulk_register_people(**what)
         sys.stdout.write("in step\n")
         sys.stdout.flush()
         time.sleep(0.02)
         return done
 
-    people.register_many = aloud
-    run_one(lambda: timezone.now() + timedelta(hours=int(hours)))
+    people.bulk_register_people = aloud
+    run_next_job(lambda: timezone.now() + timedelta(hours=int(hours)))
 
 
 @pytest.mark.django_db(transaction=True)
@@ -217,4 +219,4 @@ def test_a_worker_killed_ten_times_doubles_nobody_and_loses_nobody(tmp_path: Pat
     assert (done.state, done.taken, done.failure) == (State.DONE, 11, "")
     names = list(Person.objects.values_list("source_key", flat=True))
     assert sorted(names) == sorted(f"N{index}" for index in range(ROWS))
-    assert [number for _word, number in figures_of(done)] == [ROWS, 0, 0, 0]
+    assert [number for _word, number in list_job_counters(done)] == [ROWS, 0, 0, 0]

@@ -48,7 +48,7 @@ def list_marks():
 
 
 def list_numbers():
-    return {row.person.name: encryption.decrypt(row) for row in IdentityNumber.objects.all()}
+    return {row.person.name: encryption.decrypt_identity_number(row) for row in IdentityNumber.objects.all()}
 
 
 def test_a_whole_roll_comes_in_once_and_can_be_undone(take):

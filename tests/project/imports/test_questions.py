@@ -9,7 +9,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
 
 from mulin.core.gate import SYSTEM
-from mulin.core.jobs.running import run_one
+from mulin.core.jobs.running import run_next_job
 from mulin.core.people.models import Person
 from mulin.project.imports import preview
 from mulin.project.imports.command import add_parser
@@ -99,7 +99,7 @@ def test_answers_reach_the_rows_at_once_and_in_the_background(worker, monkeypatc
     page = press(worker, worker.get(upload(worker)), "check", **{FIELD: answer})
     monkeypatch.setattr(preview, "QUICK", quick)
     press(worker, page, "store")
-    assert (run_one(timezone.now) is not None) == (quick == 0)
+    assert (run_next_job(timezone.now) is not None) == (quick == 0)
     assert list(Person.objects.order_by("pk").values_list("name", "birth_year")) == stored
     assert Import.objects.get().left_out == returned
     assert ticked(worker.get(upload(worker))) == [answer]

@@ -14,7 +14,7 @@ from mulin.apps.voice.actions import intake
 from mulin.apps.voice.models import Voice
 from mulin.core.access.models import Look
 from mulin.core.gate import SYSTEM
-from mulin.core.groups.models import Group, Kind
+from mulin.core.groups.models import Group, GroupKind
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
@@ -75,7 +75,7 @@ def town() -> Street:
     add_person(name="王桂芳", place=doors[0], phone="+86 571 8800 1234", by=SYSTEM, now=NOW)
     add_person(name="王桂芳", place=doors[1], by=SYSTEM, now=NOW)
     add_person(name="张银", place=made.yx, by=SYSTEM, now=NOW)
-    group(estate, "GH:choir", Kind.TEAM, "南院合唱队")
+    group(estate, "GH:choir", GroupKind.TEAM, "南院合唱队")
     Group.objects.filter(key="GH:property").update(phone="0571-88001234", hours="每天 7:30-19:30", answers=False)
     facts = {"place_path": "BG/GH/", "lat_e7": 300159272, "lon_e7": 1200000000, "source": "演示", "starts_on": TODAY}
     Facility.objects.create(need="park", name="小游园", hours="24/7", step_free="yes", **facts)

@@ -49,13 +49,13 @@ def test_a_fresh_installation_walks_at_once(file: Path) -> None:
     assert (home.name, home.path) == ("长街 7号", "SG/SGA/1/")
     shop = Facility.objects.get()
     assert (shop.need, shop.name, shop.step_free, shop.hours != "") == ("pharmacy", "长街药房", "yes", True)
-    ground = walking.ground(timezone.now())
+    ground = walking.load_walking_map(timezone.now())
     assert ground
     assert ground.credit == "© OpenStreetMap contributors"
     near = {one.need.code: one for one in circle.nearest(circle.answer(ground, "adult"), 0)}
     assert near["pharmacy"].facility == shop
     assert 4 <= near["pharmacy"].minutes <= 6, "four hundred metres"
-    assert not list(checks.findings())
+    assert not list(checks.run_integrity_checks())
 
 
 def test_again_nothing_comes_twice_and_own_buildings_stay(file: Path) -> None:

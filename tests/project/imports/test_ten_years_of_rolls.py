@@ -14,8 +14,8 @@ from unittest.mock import patch
 import pytest
 
 from mulin.core.gate import SYSTEM
-from mulin.core.people.actions import mark_left, merge_people
-from mulin.core.people.matching import Answer, Said, Why
+from mulin.core.people.actions import merge_people, record_departure
+from mulin.core.people.matching import MatchDoubt, MatchResult, PersonInRow
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.project.imports.journal import Journal
@@ -45,7 +45,7 @@ class Neighbour:
 
 
 Told = tuple[Neighbour, str]  # somebody, and whether she is the one who was asked about
-Asked = tuple[Neighbour, Answer]
+Asked = tuple[Neighbour, MatchResult]
 
 
 @dataclass
@@ -101,7 +101,7 @@ class Town:
     def leave(self, one: Neighbour, door: str, other: str, *, told: bool) -> None:
         """She moves to the other community, or out of the town; not every worker hears of it."""
         if told:
-            mark_left(person=Person.objects.get(pk=one.record), on=self.now.date(), by=SYSTEM, now=self.now)
+            record_departure(person=Person.objects.get(pk=one.record), on=self.now.date(), by=SYSTEM, now=self.now)
         if door:
             one.homes = {other: door}
         else:
@@ -128,7 +128,7 @@ class Town:
             answered, more = list[Told](), list[Told]()
             for one, answer in asked:
                 same = "是" if self.is_she(one, answer, community) else "不是"
-                if answer == Answer() or (answer.why is Why.SEVERAL and columns != COLUMNS):
+                if answer == MatchResult() or (answer.why is MatchDoubt.SEVERAL and columns != COLUMNS):
                     more.append((one, ""))
                 else:
                     (answered if answer.ask else more).append((one, same))
@@ -142,7 +142,7 @@ class Town:
         columns = [*(name for name in columns if name != "编号"), "同一位"]
         return self.bring(community, columns, [one for one, _same in told], rows) if told else []
 
-    def is_she(self, one: Neighbour, answer: Answer, community: str) -> bool:
+    def is_she(self, one: Neighbour, answer: MatchResult, community: str) -> bool:
         if not answer.ask:
             return answer.person is not None and answer.person.pk == one.record
         second_home = len(one.homes) > 1 and not any(
@@ -157,9 +157,9 @@ class Town:
         text = "\n".join([",".join(columns), *(",".join(row[name] for name in columns) for row in rows), ""])
         sheet = read(text.encode())
         job = PeopleImport(by=SYSTEM, now=self.now, community=self.place(community))
-        answers, meant = list[Answer](), Residents.match_row
+        answers, meant = list[MatchResult](), Residents.match_row
 
-        def heard(residents: Residents, said: Said, *, gone: bool) -> Answer:
+        def heard(residents: Residents, said: PersonInRow, *, gone: bool) -> MatchResult:
             answers.append(meant(residents, said, gone=gone))
             return answers[-1]
 
@@ -171,7 +171,7 @@ class Town:
         self.steps += len(rows)
         for problem in plan.problems:
             if "名单里有几位" in problem.what:  # refused before anybody is looked for
-                answers.insert(problem.line - 2, Answer())
+                answers.insert(problem.line - 2, MatchResult())
         asked = {problem.line - 2 for problem in plan.problems}
         for at, (one, answer) in enumerate(zip(people, answers, strict=True)):
             if at in asked:

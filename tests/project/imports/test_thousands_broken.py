@@ -83,7 +83,7 @@ def test_a_message_file_broken_in_every_way(tmp_path: Path, world: World) -> Non
     back = tmp_path / "back.csv"
     messages.write_rejects(back, outcome)
     assert len(list(csv.reader(back.read_text("utf-8-sig").splitlines()))) >= len(outcome.rejected)
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_list_of_residents_broken_in_every_way(world: World) -> None:

@@ -4,7 +4,7 @@ import pytest
 
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Group
-from mulin.core.people.actions import edit_person, give_consent
+from mulin.core.people.actions import record_consent, update_person
 from mulin.core.people.models import Household, Person, Purpose
 from mulin.core.places.models import Facility, Place
 from mulin.core.refusals import Refusal
@@ -63,7 +63,7 @@ def test_what_somebody_changed_since_stays_and_is_named(town):
     source, _plan = bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13900001234\n张三,GH,4-101,\n李四,GH,,\n")
     for name in ("王桂芳", "张三"):
         person = Person.objects.get(name=name)
-        edit_person(person=person, name=name, phone="13700001234", by=SYSTEM, now=NOW)
+        update_person(person=person, name=name, phone="13700001234", by=SYSTEM, now=NOW)
     assert undo(source) == Import.State.PARTLY
     assert sorted(whys(source)) == [("张三", "后来又有人改过"), ("王桂芳", "后来又有人改过")]
     assert sorted(Person.objects.values_list("name", "phone")) == [("张三", "13700001234"), ("王桂芳", "13700001234")]
@@ -72,7 +72,7 @@ def test_what_somebody_changed_since_stays_and_is_named(town):
 def test_nobody_is_removed_who_was_used(town):
     source, _plan = bring("people", "姓名,社区,门牌\n王桂芳,GH,3-305\n李建国,GH,3-306\n")
     person = Person.objects.get(name="王桂芳")
-    given = give_consent(person=person, purpose=Purpose.NEWS, wording="好", by=SYSTEM, now=NOW)
+    given = record_consent(person=person, purpose=Purpose.NEWS, wording="好", by=SYSTEM, now=NOW)
     assert undo(source) == Import.State.PARTLY
     assert whys(source) == [("王桂芳", "已经登记了本人的同意")]
     given.delete()

@@ -7,7 +7,7 @@ import pytest
 from mulin.apps.voice.models import Voice
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
-from mulin.core.places.actions import door
+from mulin.core.places.actions import get_or_create_door
 from mulin.core.records.days import ZONE
 from mulin.project.imports.atlas import Atlas
 from tests import world
@@ -45,7 +45,7 @@ def test_a_house_with_a_sub_number_is_not_its_neighbour() -> None:
         "禹春兰": "6组53-7号",
         "郦水根": "6组7号",
     }
-    assert door(community=town.yx, text="6组54-7号", by=SYSTEM, now=NOW).name == "6组54-7号"
+    assert get_or_create_door(community=town.yx, text="6组54-7号", by=SYSTEM, now=NOW).name == "6组54-7号"
 
 
 def test_a_committee_stands_for_its_place() -> None:

@@ -56,7 +56,7 @@ def test_a_worker_undoes_the_wrong_file(world: World) -> None:
     assert f"{answered.thread.number} 已经处理过了（当场答复）" in page
     assert list(Voice.objects.order_by("pk").values_list("state", flat=True)) == ["mistake", "answered", "mistake"]
     assert set(Voice.objects.values_list("thread__number", flat=True)) == numbers
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
     bring(worker, HEAD + ROWS)
     assert Voice.objects.filter(state="waiting").count() == 2, "the right file after all"
 

@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.people.actions import add_person, mark_left, merge_people
+from mulin.core.people.actions import add_person, merge_people, record_departure
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 from mulin.project.imports.lists import KINDS, bring_in
@@ -110,7 +110,7 @@ def test_a_name_that_stands_there_twice_and_alone_is_nobody(town: Street) -> Non
 
 def test_who_left_comes_back_when_the_list_is_confirmed(town: Street) -> None:
     run(ROLL, town.gh)
-    mark_left(person=Person.objects.get(name="王秀兰"), on=date(2026, 11, 1), by=SYSTEM, now=NOW)
+    record_departure(person=Person.objects.get(name="王秀兰"), on=date(2026, 11, 1), by=SYSTEM, now=NOW)
     plan = run(ROLL, town.gh)
     assert [(one.line, one.column) for one in plan.problems] == [(2, "姓名")]
     assert "离开" in plan.problems[0].what

@@ -19,7 +19,7 @@ from django.test.client import BOUNDARY, MULTIPART_CONTENT, encode_multipart
 from django.utils import timezone
 from django_otp.oath import totp
 
-from mulin.core.access.actions.first_steward import make_first_link
+from mulin.core.access.actions.first_steward import create_first_admin_link
 from mulin.core.access.models import Login, SecondFactor
 from mulin.core.records.models import Once
 from mulin.project import settings_file, steward
@@ -65,10 +65,10 @@ def test_settings_keep_other_lines_and_odd_values(tmp_path: Path) -> None:
 def test_the_link_survives_a_preview_and_a_weak_password_and_works_once(client: Client) -> None:
     now = timezone.now()
     steward.ensure_street("百果街道", "BG", now)
-    for dead in (make_first_link(now=now), make_first_link(now=now - timedelta(hours=72))):
+    for dead in (create_first_admin_link(now=now), create_first_admin_link(now=now - timedelta(hours=72))):
         client.get("/in/first/", {"t": dead})
         assert client.post("/in/first/", HERS).status_code == 422
-    token, other = make_first_link(now=now), Client()
+    token, other = create_first_admin_link(now=now), Client()
     assert token not in str(list(Once.objects.values()))
     for browser in (other, client):
         browser.get("/in/first/", {"t": token}, follow=True)
@@ -78,7 +78,7 @@ def test_the_link_survives_a_preview_and_a_weak_password_and_works_once(client: 
     assert client.get("/desk/setup/").status_code == 200
     assert other.post("/in/first/", HERS | {"username": "other"}).status_code == 422
     assert [login.username for login in Login.objects.all()] == ["zhoumin"]
-    assert make_first_link(now=now) == ""
+    assert create_first_admin_link(now=now) == ""
 
 
 class Browser:

@@ -102,7 +102,7 @@ def kill(times: int, home: Path) -> None:
     connection.close()
     assert len(numbers) >= times
     assert set(numbers) <= set(Voice.objects.values_list("thread__number", flat=True))
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
     job.refresh_from_db()
     assert (job.state, job.failure) == (State.FAILED, "unknown kind"), "the worker of this server took it"
     said = server.log.read_text(encoding="utf-8")

@@ -52,9 +52,9 @@ def test_a_demo_is_known_however_old_it_grows() -> None:
     built = build.Built(timezone.localdate(), 1, 3000, 5)
     for key in (build.MARK, form_key("a-story"), "form-of-a-year-ago"):
         Once.objects.create(key=key, result=built.text, at=long_ago)
-    kept = retention.find("records.once")
+    kept = retention.find_retention_category("records.once")
     assert kept is not None
-    assert retention.step(kept, now=timezone.now()) == 1
+    assert retention.delete_expired_batch(kept, now=timezone.now()) == 1
     assert set(Once.objects.values_list("key", flat=True)) == {build.MARK, form_key("a-story")}
     assert obstacles.obstacle() == obstacles.DEMO
 

@@ -12,7 +12,7 @@ import pytest
 from django.db import OperationalError
 
 from mulin.core.jobs.models import Job, State
-from mulin.core.jobs.work import Work
+from mulin.core.jobs.work import JobRun
 from mulin.project.serving import working
 from tests.core.jobs.rows import ask, count, counted, know, say
 from tests.outside import nursery
@@ -23,7 +23,7 @@ def child(word: str) -> None:
     working.PATIENCE = 0.2
     working.tick = lambda _now: None
 
-    def for_ever(work: Work) -> None:
+    def for_ever(work: JobRun) -> None:
         with work.step(done=1, size=2, row=1):
             count(0)
         if word == "within":
@@ -75,7 +75,7 @@ def test_a_database_in_trouble_does_not_end_the_worker(monkeypatch: pytest.Monke
         raise OperationalError
 
     monkeypatch.setattr(working, "tick", tick)
-    monkeypatch.setattr(working, "run_one", run_one)
+    monkeypatch.setattr(working, "run_next_job", run_one)
     monkeypatch.setattr(working, "TROUBLE", 0)
     monkeypatch.setattr(working.connections, "close_all", lambda: None)
     working.work(stop)

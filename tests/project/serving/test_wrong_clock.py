@@ -8,7 +8,7 @@ import pytest
 from django.utils import timezone
 
 from mulin.core.jobs.models import Job
-from mulin.core.records.days import local_day, midnight
+from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.models import Day
 from mulin.project import nightly
 from mulin.project.serving import working
@@ -45,7 +45,7 @@ def test_a_clock_that_began_in_the_past_may_be_corrected() -> None:
 
 
 def test_a_night_done_under_the_wrong_clock_is_done_again_on_its_day() -> None:
-    noon = midnight(local_day(timezone.now())) + timedelta(hours=12)
+    noon = start_of_day(to_local_date(timezone.now())) + timedelta(hours=12)
     for now in (noon + MONTH, noon, noon + MONTH, noon + MONTH):
         nightly.ask_due(now)
     assert Job.objects.filter(kind=nightly.VERIFY).count() == 3

@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from mulin.core.csv_export import as_csv, guarded
+from mulin.core.csv_export import build_csv, escape_formula
 from mulin.project.spreadsheet import BROKEN, read
 from tests.project.spreadsheet.files import texts
 
@@ -85,7 +85,7 @@ def test_what_programs_make_of_a_cell(written, text, fault):
 def test_what_goes_out_comes_back(rows):
     """Whatever stands in a list that was downloaded: the words, but for blanks at their ends."""
     clean = [["王", *("".join(sign for sign in text if sign.isprintable()).strip() for text in row)] for row in rows]
-    sheet = read(as_csv([["姓名", "甲", "乙", "丙"], *clean]))
+    sheet = read(build_csv([["姓名", "甲", "乙", "丙"], *clean]))
     width = len(sheet.head)
     assert [[text.strip(" '") for text in row] for row in texts(sheet)] == [
         [text.strip(" '") for text in row[:width]] for row in clean
@@ -94,6 +94,6 @@ def test_what_goes_out_comes_back(rows):
 
 @pytest.mark.parametrize("text", ["=1+1", "+1", "-1", "@SUM(A1)", "\tx", "＝1"])
 def test_what_goes_out_begins_no_formula(text):
-    assert guarded(text) == f"'{text}"
-    assert b"'=" in as_csv([["=x"]])
-    assert as_csv([["王"]]).decode("utf-8-sig") == "王\r\n"
+    assert escape_formula(text) == f"'{text}"
+    assert b"'=" in build_csv([["=x"]])
+    assert build_csv([["王"]]).decode("utf-8-sig") == "王\r\n"

@@ -25,18 +25,18 @@ STEWARD = Viewer(ref="login:1", grants=(Grant("system.run"),))
 @pytest.fixture(autouse=True)
 def _failed(db: None, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("MULIN_BACKUP_RECIPIENT", "age1nonsense")
-    jobs.ask("backup", by=SYSTEM, now=NIGHT)
-    running.run_one(lambda: NIGHT)
+    jobs.enqueue_job("backup", by=SYSTEM, now=NIGHT)
+    running.run_next_job(lambda: NIGHT)
 
 
 def test_it_waits_for_the_steward_until_a_night_goes_well() -> None:
-    [task] = owed.waiting(STEWARD, now=NIGHT)
+    [task] = owed.list_open_tasks(STEWARD, now=NIGHT)
     assert (task.due, task.url.partition("?")[2]) == (NIGHT.date(), "state=failed")
-    assert owed.waiting(Viewer(ref="login:2"), now=NIGHT) == []
-    later = jobs.ask("backup", by=SYSTEM, now=NIGHT)
-    assert owed.waiting(STEWARD, now=NIGHT) == [task]
+    assert owed.list_open_tasks(Viewer(ref="login:2"), now=NIGHT) == []
+    later = jobs.enqueue_job("backup", by=SYSTEM, now=NIGHT)
+    assert owed.list_open_tasks(STEWARD, now=NIGHT) == [task]
     Job.objects.filter(pk=later.pk).update(state=State.DONE)
-    assert owed.waiting(STEWARD, now=NIGHT) == []
+    assert owed.list_open_tasks(STEWARD, now=NIGHT) == []
 
 
 def test_the_steward_lands_on_it() -> None:

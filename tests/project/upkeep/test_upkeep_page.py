@@ -11,7 +11,7 @@ from django.utils import timezone
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.models import Job, State
-from mulin.core.jobs.running import run_one
+from mulin.core.jobs.running import run_next_job
 from mulin.core.records.models import Chain
 from mulin.project import nightly
 from tests.core.nouns import client
@@ -44,19 +44,19 @@ def test_the_night_asks_once_and_only_after_its_hour() -> None:
 
 
 def test_a_rewritten_head_is_on_the_page_the_next_morning(steward: Client) -> None:
-    jobs.ask(nightly.VERIFY, by=SYSTEM, now=timezone.now())
-    job = run_one(timezone.now)
+    jobs.enqueue_job(nightly.VERIFY, by=SYSTEM, now=timezone.now())
+    job = run_next_job(timezone.now)
     assert job is not None
     assert job.state == State.DONE
     assert "没有发现问题" in body(steward)
     Chain.objects.filter(name="register").update(head="0" * 64)
-    jobs.ask(nightly.VERIFY, by=SYSTEM, now=timezone.now())
-    run_one(timezone.now)
+    jobs.enqueue_job(nightly.VERIFY, by=SYSTEM, now=timezone.now())
+    run_next_job(timezone.now)
     assert "台账核对发现不对的地方" in body(steward)
 
 
 def test_a_failed_job_is_shown_and_tried_again(steward: Client) -> None:
-    job = jobs.ask(nightly.VERIFY, by=SYSTEM, now=timezone.now())
+    job = jobs.enqueue_job(nightly.VERIFY, by=SYSTEM, now=timezone.now())
     Job.objects.filter(pk=job.pk).update(state=State.FAILED, failure="OSError", ended_at=timezone.now())
     shown = body(steward, "?state=failed")
     assert str(job.uuid) in shown
@@ -70,7 +70,7 @@ def test_a_failed_job_is_shown_and_tried_again(steward: Client) -> None:
 
 
 def test_a_silent_worker_is_noticed(steward: Client) -> None:
-    jobs.ask(nightly.VERIFY, by=SYSTEM, now=timezone.now() - timedelta(minutes=11))
+    jobs.enqueue_job(nightly.VERIFY, by=SYSTEM, now=timezone.now() - timedelta(minutes=11))
     assert "后台没有在干活" in body(steward)
 
 

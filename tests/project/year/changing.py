@@ -19,7 +19,7 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.notifications import following
 from mulin.core.people.actions import merging, moving
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from tests.project.year.street import Story, StuckError
 
 if TYPE_CHECKING:
@@ -46,7 +46,7 @@ def _change_a_date(street: Street, activity: Activity, first: dict[int, When]) -
     if not rows:
         return
     row, do = street.dice.choice(rows), partial(street.do, number=activity.number)
-    now_is, day = When(row.starts_at, row.ends_at, row.room, row.spot), local_day(row.starts_at)
+    now_is, day = When(row.starts_at, row.ends_at, row.room, row.spot), to_local_date(row.starts_at)
     other = _some_time(street, (day - street.day()).days + street.dice.choice((0, 0, 1, 2)))
     first.setdefault(row.order, now_is)
     taken = set(activity.occasions.filter(cancelled=False).exclude(pk=row.pk).values_list("starts_at", flat=True))
@@ -114,7 +114,7 @@ def activity(street: Street, kind: str) -> Story:
         if kind == "course" and day == 5 and street.every(3, "course given up"):
             _try(partial(do, dates.change_day, number=made.number, day=None, why="停办"))
         if kind == "festival" and day in {4, 7}:
-            rain = {"day": local_day(when[day % 3].starts), "to": street.day(14) if day == 4 else None}
+            rain = {"day": to_local_date(when[day % 3].starts), "to": street.day(14) if day == 4 else None}
             _try(partial(do, dates.change_day, number=whole.number, why="下雨", **rain))
         _give_back_and_accept(street, made)
         yield 1
@@ -122,7 +122,7 @@ def activity(street: Street, kind: str) -> Story:
 
 def meeting(street: Street) -> Story:
     title, do = street.name("会"), street.do
-    thread = do(meetings.open_meeting, kind="talk", title=title, place=street.world.gh).thread
+    thread = do(meetings.create_meeting, kind="talk", title=title, place=street.world.gh).thread
     options = [
         (street.at(9 + n, 19), street.dice.choice([*(room.name for room in street.rooms), "二楼"])) for n in range(3)
     ]
@@ -130,18 +130,18 @@ def meeting(street: Street) -> Story:
     def call() -> None:
         starts, room = street.dice.choice(options)
         if starts > street.now:
-            do(meetings.call, number=thread.number, starts_at=starts, room=room)
+            do(meetings.call_meeting, number=thread.number, starts_at=starts, room=room)
 
     call()
     for person in street.some_people(3):
         with street.shown_to(person, title):
-            do(following.follow, thread=thread, person=person)
+            do(following.follow_thread, thread=thread, person=person)
     for _day in range(4):
         yield 2
         _try(*[call] * street.dice.randint(0, 3))
         street.meanwhile.append(call)
     if street.chance(0.5):
-        do(meetings.cancel, number=thread.number, reason=street.some_reason())
+        do(meetings.cancel_meeting, number=thread.number, reason=street.some_reason())
 
 
 def booking(street: Street) -> Story:
@@ -190,9 +190,9 @@ def gone_by_mistake(street: Street) -> Story:
     (person,) = street.some_people(1, busy=True)
     rows = SignUp.objects.filter(person=person, activity__occasions__starts_at__gt=street.at(8, 0), state="in")
     had = list(rows.filter(activity__occasions__cancelled=False).distinct().values_list("pk", flat=True))
-    street.do(moving.mark_left, person=person, died=street.chance(0.5))
+    street.do(moving.record_departure, person=person, died=street.chance(0.5))
     yield street.dice.randint(1, 5)
-    street.do(moving.stay, person=person)
+    street.do(moving.undo_departure, person=person)
     for row in SignUp.objects.filter(pk__in=had, activity__thread__state="planned").exclude(state="in"):
         street.owed_apologies.append((person, row.activity.title))
 

@@ -14,10 +14,10 @@ from mulin.apps.voice.actions import answering, intake, judging, matters
 from mulin.apps.voice.models import Commitment
 from mulin.core.gate import Viewer
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.actions.convening import Particulars
-from mulin.core.meetings.actions.postponing import cancel
+from mulin.core.meetings.actions.convening import CallDetails
+from mulin.core.meetings.actions.postponing import cancel_meeting
 from mulin.core.meetings.models import Listed
-from mulin.core.meetings.rules import Count, Procedure
+from mulin.core.meetings.rules import ChannelCount, Procedure
 from mulin.core.places.models import Place
 from tests.project.year.street import Story, Street
 from tests.world import photo
@@ -73,39 +73,45 @@ def _kept(street: Street, number: str, by: Viewer | None) -> Story:
 def _called(street: Street, procedure: Procedure, place: Place, about: str, days: int) -> str:
     convenor = street.body("committee" if "committee" in procedure.convenes else procedure.convenes[0], place)
     row = street.do(
-        meetings.open_meeting, title=procedure.title, procedure=procedure.code, place=place, convenor=convenor
+        meetings.create_meeting, title=procedure.title, procedure=procedure.code, place=place, convenor=convenor
     )
     do = partial(street.do, number=row.thread.number)
     for order, (title, number) in enumerate((("楼道灯", about), (f"第{row.pk}处晾衣架", "")), start=1):
-        do(meetings.add_item, title=title, about=number)
-        do(meetings.send_material, order=order, text="两种报价")
+        do(meetings.add_agenda_item, title=title, about=number)
+        do(meetings.publish_item_material, order=order, text="两种报价")
     if procedure.consent:
-        do(meetings.note_consent, given=True)
+        do(meetings.record_mediation_consent, given=True)
     if procedure.powers in {"all", "delegated"}:
-        do(meetings.classify, order=1, subject="everyday")
+        do(meetings.classify_agenda_item, order=1, subject="everyday")
     part = Place.objects.get(path=f"{place.path}3/") if procedure.of_part else None
     entitled = len(street.residents(place)) if procedure.eligible in {"residents", "households"} else None
-    given = Particulars(part=part, women=4 if procedure.women_share else 0, area=800 if procedure.by_area else 0)
-    do(meetings.call, starts_at=street.now + timedelta(days=days), room="二楼", particulars=given, entitled=entitled)
+    given = CallDetails(part=part, women=4 if procedure.women_share else 0, area=800 if procedure.by_area else 0)
+    do(
+        meetings.call_meeting,
+        starts_at=street.now + timedelta(days=days),
+        room="二楼",
+        particulars=given,
+        entitled=entitled,
+    )
     if capacity := CAPACITY.get(procedure.eligible):
         people = street.dice.sample(street.residents(place)[4:], max(8, procedure.representatives_least))
-        do(meetings.enlist, lines=[meetings.Entitled(capacity, one, affected=True) for one in people])
-    do(meetings.invite, unit=street.dice.choice(street.units[1:]))
-    do(meetings.post_notice, posted_at=street.now, where="公开栏")
+        do(meetings.add_to_roll, lines=[meetings.NewRollLine(capacity, one, affected=True) for one in people])
+    do(meetings.invite_to_meeting, unit=street.dice.choice(street.units[1:]))
+    do(meetings.record_notice_posted, posted_at=street.now, where="公开栏")
     return row.thread.number
 
 
 def _seated(street: Street, number: str, procedure: Procedure, place: Place) -> list[UUID]:
     do, people = partial(street.do, number=number), street.residents(place)
     lines = Listed.objects.filter(meeting__thread__number=number, person__left_on=None).order_by("pk")
-    seats = [do(meetings.sign_in, listed=line.uuid).uuid for line in lines]
+    seats = [do(meetings.sign_in_attendee, listed=line.uuid).uuid for line in lines]
     if not seats:
         wanted = procedure.quorum.least(len(people) + 5) if procedure.quorum else 6
-        seats = [do(meetings.sign_in, person=one).uuid for one in people[4 : 4 + wanted]]
+        seats = [do(meetings.sign_in_attendee, person=one).uuid for one in people[4 : 4 + wanted]]
     own_chair = procedure.supervisor_chairs or procedure.neutral_chair
     do(
-        meetings.take_chair,
-        seat=do(meetings.sign_in, person=people[1], capacity="guest").uuid if own_chair else seats[-1],
+        meetings.record_meeting_chair,
+        seat=do(meetings.sign_in_attendee, person=people[1], capacity="guest").uuid if own_chair else seats[-1],
     )
     return seats
 
@@ -119,14 +125,14 @@ def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> St
     if fickle:
         yield 1
         if street.every(3, "cancelled"):
-            do(cancel, reason="下大雪")
+            do(cancel_meeting, reason="下大雪")
             return
-        do(meetings.call, starts_at=street.now + timedelta(days=days), room="一楼")
-        do(meetings.post_notice, posted_at=street.now, where="公开栏")
+        do(meetings.call_meeting, starts_at=street.now + timedelta(days=days), room="一楼")
+        do(meetings.record_notice_posted, posted_at=street.now, where="公开栏")
     yield days
     street.now += timedelta(minutes=30)
     seats = _seated(street, number, procedure, place)
-    do(meetings.open_session)
+    do(meetings.open_meeting_sitting)
     if procedure.answer_opinions:
         opinion = do(opinions.give, item=1, seat=seats[0], side="against", text="太亮")
         do(opinions.answer, opinion=opinion.uuid, answer="partly", reason="换小一点的")
@@ -135,11 +141,11 @@ def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> St
         do(room.second, motion=motion, seat=seats[1])
         do(room.close_debate, motion=motion)
         areas = {"area": 100 * len(seats), "area_yes": 100 * (len(seats) - 1)} if procedure.by_area else {}
-        do(room.count, motion=motion, counts=[Count("hand", len(seats) - 1, 1, 0, **areas)])
+        do(room.count, motion=motion, counts=[ChannelCount("hand", len(seats) - 1, 1, 0, **areas)])
         street.begin(resolution(street, number, motion, about), 1)
-    do(meetings.dispose, order=1, text="照大家说的办。")
-    do(meetings.dispose, order=2, text="再看看。", postponed=street.chance(0.3))
-    do(meetings.close)
+    do(meetings.record_item_result, order=1, text="照大家说的办。")
+    do(meetings.record_item_result, order=2, text="再看看。", postponed=street.chance(0.3))
+    do(meetings.close_meeting)
     yield 2
     do(meetings.post_minutes, text="议了两件事。")
     yield 3

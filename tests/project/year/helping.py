@@ -88,12 +88,12 @@ def parting(street: Street, how: str) -> Story:
     if how == "enough" or person == street.world.wang:
         street.do(leaving.end_pair, pair=pair, side=street.dice.choice([pairing.HELPER, pairing.HOME]))
     elif how == "moves":
-        street.do(moving.move, person=person, to=street.residents(street.world.yx)[-1].place)
+        street.do(moving.move_person, person=person, to=street.residents(street.world.yx)[-1].place)
     else:
-        street.do(moving.mark_left, person=person)
+        street.do(moving.record_departure, person=person)
         yield 2
         if how == "mistake":
-            street.do(moving.stay, person=person)
+            street.do(moving.undo_departure, person=person)
 
 
 def favour(street: Street, service: str, row: Help | None = None) -> Story:

@@ -60,7 +60,13 @@ class ListeningStreet(Street):
             Person.objects.filter(pk=key).update(phone=phone)
             self._listeners[phone] = Listener(self.titles, self.understood)
             self._weekly |= {phone} if pace == "week" else set()
-            self.do(notifications.wish, person=Person.objects.get(pk=key), way=way, address=phone, pace=pace)
+            self.do(
+                notifications.set_notification_preference,
+                person=Person.objects.get(pk=key),
+                way=way,
+                address=phone,
+                pace=pace,
+            )
         Network.fate, Network.arrive = self._fate, lambda to, messages: self._listeners[to].hear(messages)
 
     def _fate(self) -> str:
@@ -174,36 +180,46 @@ class ListeningStreet(Street):
         tick(self.now)
         self._note_lost_turns()
         self.now += timedelta(minutes=1)
-        delivery.ask_when_ready(self.now)  # as the next minute's tick would
-        rows("jobs.Job").exclude(kind=delivery.NAME).delete()  # the night's backup is not what is tried here
-        while running.run_one(lambda: self.now):
+        delivery.schedule_delivery_if_due(self.now)  # as the next minute's tick would
+        rows("jobs.Job").exclude(kind=delivery.JOB_NAME).delete()  # the night's backup is not what is tried here
+        while running.run_next_job(lambda: self.now):
             pass
 
     def _ring(self) -> None:
         """The worker reads out her list; now and then a plan changes while she is on the telephone."""
         worker = self.staff[2]
-        for line in sorted(queries.lines(list(queries.waiting(worker)), worker, self.now), key=self._order_calls):
+        for line in sorted(
+            queries.build_recipient_rows(list(queries.list_waiting_recipients(worker)), worker, self.now),
+            key=self._order_calls,
+        ):
             if reached := self.clear or self.chance(0.3):
                 self._listeners[line.contact.phone].hear(one.text for one in line.texts)
                 if self.meanwhile and not self.clear and self.chance(0.5):
                     with suppress(StuckError):
                         self.dice.choice(self.meanwhile)()
             with suppress(StuckError):
-                self.do(notifications.told, worker, numbers=[line.number], reached=reached, said=line.said)
+                self.do(
+                    notifications.record_contact_attempt, worker, numbers=[line.number], reached=reached, said=line.said
+                )
 
     @staticmethod
-    def _order_calls(line: queries.Line) -> tuple[Any, ...]:
+    def _order_calls(line: queries.RecipientRow) -> tuple[Any, ...]:
         return line.contact.phone, line.texts[0].pk
 
     def _read_own_page(self) -> None:
         (person,) = self.some_people(1)
-        unread = queries.list_unread(queries.of_person(person), self.now)
+        unread = queries.list_unread_notifications(queries.list_person_notifications(person), self.now)
         self.listener(person).hear(one.text for one in unread)
-        self.do(notifications.confirm_read, seen_by(person), person=person, said=notifications.list_shown(unread))
+        self.do(
+            notifications.mark_notifications_read,
+            seen_by(person),
+            person=person,
+            said=notifications.encode_shown_message_ids(unread),
+        )
 
     def live_a_day(self) -> None:
         """Nothing is changed and nobody rings on a day off. Gateways send in the morning and in the evening."""
-        works = calendar.calendar().is_working_day(self.day())
+        works = calendar.get_cached_calendar().is_working_day(self.day())
         self.clear = works and (self.day().weekday() == FRIDAY or self.chance(0.2))
         self._run_clock(8, 30)
         if works:

@@ -12,7 +12,7 @@ from django.http import Http404
 
 from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Login
-from mulin.core.access.viewers import viewer_of
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups import actions as groups
 from mulin.core.groups.models import Group
@@ -20,7 +20,7 @@ from mulin.core.notifications import actions as notifications
 from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.project.tick import tick
 from tests import world
@@ -55,7 +55,7 @@ class Street:
             for kind in ("branch", "supervisors"):
                 self._group(kind, place)
             for kind, person in zip(("committee", *["supervisors"] * 3), self.residents(place), strict=False):
-                groups.join(group=self.body(kind, place), person=person, by=SYSTEM, now=self.now)
+                groups.add_group_member(group=self.body(kind, place), person=person, by=SYSTEM, now=self.now)
         self.staff = [
             self._login("resident-secretary", "secretary", person=self.residents(made.gh)[0]),
             *(self._login(f"staff-{n}", role) for n, role in enumerate(("secretary", "worker", "worker", "office"))),
@@ -67,14 +67,14 @@ class Street:
 
     def _group(self, kind: str, place: Place, n: int = 0) -> Group:
         key = f"{place.code}:{kind}{n}"
-        return groups.found_group(key=key, kind=kind, name=key, place=place, by=SYSTEM, now=self.now)
+        return groups.create_group(key=key, kind=kind, name=key, place=place, by=SYSTEM, now=self.now)
 
     def _login(self, name: str, role: str, **more: Any) -> Viewer:
         kind = Login.Kind.STAFF if role else Login.Kind.UNIT
         login = Login.objects.create(username=name, display_name=name, kind=kind, created_at=self.now, **more)
         if role:
             grant_role(login, role=role, place=self.world.street, by=SYSTEM, now=self.now)
-        return viewer_of(login, today=self.day())
+        return build_login_viewer(login, today=self.day())
 
     def body(self, kind: str, place: Place) -> Group:
         return self.world.office if kind == "office" else Group.objects.get(kind=kind, place=place)
@@ -83,7 +83,7 @@ class Street:
         return list(Person.objects.filter(place_path__startswith=place.path, left_on=None).order_by("pk"))
 
     def day(self, later: int = 0) -> date:
-        return local_day(self.now) + timedelta(days=later)
+        return to_local_date(self.now) + timedelta(days=later)
 
     def chance(self, odds: float) -> bool:
         return self.dice.random() < odds
@@ -128,6 +128,6 @@ class Street:
         self.tell_stories()
         calls = Notification.objects.filter(done_at=None, way__in=["call", "visit"], person__left_on=None)
         if numbers := list(calls.values_list("number", flat=True)):
-            self.do(notifications.told, numbers=numbers, reached=self.chance(0.7))
+            self.do(notifications.record_contact_attempt, numbers=numbers, reached=self.chance(0.7))
         self.now = morning + timedelta(days=1)
         tick(self.now - timedelta(minutes=1))

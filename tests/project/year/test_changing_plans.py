@@ -41,7 +41,7 @@ def live(seed: int, days: int) -> ListeningStreet:
         street.live_a_day()
     if street.faults:
         pytest.fail("\n".join(street.faults[:12]), pytrace=False)
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
     return street
 
 

@@ -9,13 +9,15 @@ import pytest
 from django.db.models import F
 
 from mulin.apps.timebank.models import Service
-from mulin.core.meetings.rules.usual import COUNCIL, USUAL
+from mulin.core.meetings.rules.usual import COUNCIL, DEFAULT_PROCEDURES
 from mulin.core.records import checks, owed
 from tests.project.year import deciding, helping, reader
 from tests.project.year.reader import rows
 from tests.project.year.street import Street
 
-PROCEDURES = [one for one in USUAL if not one.steps and "collective" not in one.convenes]  # this street has none
+PROCEDURES = [
+    one for one in DEFAULT_PROCEDURES if not one.steps and "collective" not in one.convenes
+]  # this street has none
 RARE = (
     "absence.stand_in",
     "applying.agree",
@@ -52,7 +54,7 @@ def plan(street: Street, days: int) -> None:
 
 
 def tasks(street: Street) -> list[str]:
-    return [task.key for viewer in street.staff for task in owed.waiting(viewer, now=street.now)]
+    return [task.key for viewer in street.staff for task in owed.list_open_tasks(viewer, now=street.now)]
 
 
 def live(seed: int, days: int) -> tuple[Street, set[tuple[int, date]]]:
@@ -65,7 +67,7 @@ def live(seed: int, days: int) -> tuple[Street, set[tuple[int, date]]]:
         if day % 90 == 0:
             faults = [*reader.without_owner(tasks(street), street.now), *reader.untold(absent), *reader.on_both_sides()]
             assert faults == [], street.day()
-            assert list(checks.findings()) == [], street.day()
+            assert list(checks.run_integrity_checks()) == [], street.day()
     return street, absent
 
 

@@ -13,18 +13,18 @@ from mulin.apps.care.models import Visit
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people import dealings
-from mulin.core.people.dealings import Dealing
+from mulin.core.people.dealings import HistoryItem
 from mulin.core.people.models import Person
 
 
-def _visits(person: Person, viewer: Viewer, most: int) -> Iterator[Dealing]:
+def _visits(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
     hers = Visit.objects.filter(Q(pair__person=person) | Q(pair__helper__person=person))
-    rows = gate.visible(hers, viewer, "list").select_related("pair__person", "pair__helper__person")
+    rows = gate.filter_visible(hers, viewer, "list").select_related("pair__person", "pair__helper__person")
     for visit in rows.order_by("-starts_at", "-pk")[:most]:
         helped, helper = visit.pair.person, visit.pair.helper.person
         said = _("%(name)s来看过") if helped == person else _("去看%(name)s")
         name = {"name": (helper if helped == person else helped).name}
-        yield Dealing(
+        yield HistoryItem(
             at=visit.starts_at,
             what=gettext_lazy("走访"),
             text=f"{said % name} · {visit.get_service_display()}",

@@ -17,28 +17,35 @@ from mulin.apps.care.queries.walking import TOO_FAR_S, building, find_unmeasured
 from mulin.apps.care.rules.codes import RHYTHMS
 from mulin.apps.care.rules.due import FIRST_DAYS, first_due
 from mulin.core.people import taking_part
-from mulin.core.places.doors import doors
+from mulin.core.places.doors import group_doors_by_building
 from mulin.core.records import definitions
-from mulin.core.records.days import local_day
-from mulin.core.records.definitions import DOORS, Case, Definition, Door, Shape, Span
+from mulin.core.records.days import to_local_date
+from mulin.core.records.definitions import (
+    DOORS,
+    Aggregation,
+    IndicatorDefinition,
+    IndicatorLink,
+    MonthRange,
+    Observation,
+)
 
 URGENT = 3  # of `codes.RISKS`, and above
-WHO = Door(_("看有事找谁"), "care:near", query="community={code}")
-UNHELPED = (Door(_("看还没有人帮的人家"), "care:desk", VERB), WHO)
+WHO = IndicatorLink(_("看有事找谁"), "care:near", query="community={code}")
+UNHELPED = (IndicatorLink(_("看还没有人帮的人家"), "care:desk", VERB), WHO)
 
 
 def _standing(at: datetime) -> Q:
     """Return a filter for rows that had not ended, of residents who had not left, at a given moment."""
-    day = local_day(at)
+    day = to_local_date(at)
     return (Q(ended_at=None) | Q(ended_at__gte=at)) & (Q(person__left_on=None) | Q(person__left_on__gte=day))
 
 
-def _current_pairs(span: Span) -> QuerySet[Pair]:
+def _current_pairs(span: MonthRange) -> QuerySet[Pair]:
     """Return the pairs that were active at a period's end, without stand-ins, who add no household."""
     return Pair.objects.filter(_standing(span.end), began_at__lt=span.end, covers=None).order_by("pk")
 
 
-def _pairs(span: Span) -> list[tuple[int, str, int, bool]]:
+def _pairs(span: MonthRange) -> list[tuple[int, str, int, bool]]:
     """Return each pair's resident, place path, walking time and whether that is estimated, at a period's end."""
     columns = ("person", "person__place_path", "walk", "walk_guessed")
     return span.memoize("pairs", lambda: list(_current_pairs(span).values_list(*columns)))
@@ -46,20 +53,20 @@ def _pairs(span: Span) -> list[tuple[int, str, int, bool]]:
 
 def _assessed(at: datetime) -> QuerySet[Assessment]:
     """Return the needs assessments current at a moment; expired ones count, because the need remains."""
-    return Assessment.objects.filter(_standing(at), assessed_on__lt=local_day(at)).order_by("pk")
+    return Assessment.objects.filter(_standing(at), assessed_on__lt=to_local_date(at)).order_by("pk")
 
 
-def _urgent(span: Span) -> Iterator[Case]:
+def _urgent(span: MonthRange) -> Iterator[Observation]:
     helped = {person for person, _path, *_walk in _pairs(span)}
     before, after = (
         dict(_assessed(at).filter(risk__gte=URGENT, **living).values_list("person", "person__place_path"))
         for at, living in ((span.start, {"person__left_on": None}), (span.end, {}))
     )
-    yield from (Case(path, int(person in helped)) for person, path in after.items())
-    yield from (Case(path, None, silent=True) for person, path in before.items() if person not in after)
+    yield from (Observation(path, int(person in helped)) for person, path in after.items())
+    yield from (Observation(path, None, silent=True) for person, path in before.items() if person not in after)
 
 
-def _in_time(began: date, every: int, visited: Iterable[date], span: Span) -> bool:
+def _in_time(began: date, every: int, visited: Iterable[date], span: MonthRange) -> bool:
     due = first_due(began, every)
     for day in visited:
         if day > due and day >= span.first:
@@ -68,7 +75,7 @@ def _in_time(began: date, every: int, visited: Iterable[date], span: Span) -> bo
     return due > span.last
 
 
-def _visits(span: Span) -> Iterator[Case]:
+def _visits(span: MonthRange) -> Iterator[Observation]:
     rhythm = dict(_assessed(span.end).values_list("person", "every"))
     began = dict(Pair.objects.filter(began_at__lt=span.end).values_list("person").annotate(first=Min("began_at")))
     rows = Visit.objects.filter(
@@ -78,24 +85,24 @@ def _visits(span: Span) -> Iterator[Case]:
     )
     said, confirmed = defaultdict[int, list[date]](list), defaultdict[int, list[date]](list)
     for person, at, state in rows.order_by("ended_at").values_list("pair__person", "ended_at", "state"):
-        day = local_day(at or span.end)
+        day = to_local_date(at or span.end)
         said[person].append(day)
         confirmed[person] += [day] if state == Visit.State.CONFIRMED else []
     for person, path in {person: path for person, path, *_walk in _pairs(span)}.items():
-        since, every = local_day(began[person]), rhythm.get(person, FIRST_DAYS)
+        since, every = to_local_date(began[person]), rhythm.get(person, FIRST_DAYS)
         if first_due(since, every) <= span.last or said[person]:
             good = _in_time(since, every, confirmed[person], span) and (bool(confirmed[person]) or not said[person])
-            yield Case(path, int(good), silent=not good and _in_time(since, every, said[person], span))
+            yield Observation(path, int(good), silent=not good and _in_time(since, every, said[person], span))
 
 
-def _walks(span: Span) -> Iterator[Case]:
+def _walks(span: MonthRange) -> Iterator[Observation]:
     pairs = _pairs(span)
-    yield from (Case(path, minutes(walk)) for _person, path, walk, guessed in pairs if not guessed)
+    yield from (Observation(path, minutes(walk)) for _person, path, walk, guessed in pairs if not guessed)
     if any(guessed for *_rest, guessed in pairs):
         yield from _measure_guessed_walks(span)
 
 
-def _measure_guessed_walks(span: Span) -> Iterator[Case]:
+def _measure_guessed_walks(span: MonthRange) -> Iterator[Observation]:
     """Yield the walking times of pairs that were made without the map, once both buildings are on it."""
     rows = _current_pairs(span).filter(walk_guessed=True).select_related("person__place", "helper__person__place")
     ends = [(row.person.place_path, building(row.person.place), building(row.helper.person.place)) for row in rows]
@@ -105,12 +112,12 @@ def _measure_guessed_walks(span: Span) -> Iterator[Case]:
     for door, home, start in ends:
         if home in at and start in at:
             walk = int(table[at[home], at[start]])
-            yield Case(door, minutes(walk if walk >= 0 else TOO_FAR_S))
+            yield Observation(door, minutes(walk if walk >= 0 else TOO_FAR_S))
         else:
-            yield Case(door, None, silent=True)
+            yield Observation(door, None, silent=True)
 
 
-def _list_asking_doors(span: Span) -> dict[str, bool]:
+def _list_asking_doors(span: MonthRange) -> dict[str, bool]:
     """Return, for each household that asked for contact, whether it was always answered within a day."""
     rows = Ask.objects.filter(asked_at__range=(span.end - near.LATELY, span.end))
     kept: dict[str, bool] = {}
@@ -121,29 +128,29 @@ def _list_asking_doors(span: Span) -> dict[str, bool]:
     return kept
 
 
-def _count_asking(span: Span, named: tuple[str, ...]) -> Counter[Case]:
+def _count_asking(span: MonthRange, named: tuple[str, ...]) -> Counter[Observation]:
     """Count households by whether they were answered in time; one under `named` that never asked has no result."""
     kept = span.memoize("asking", lambda: _list_asking_doors(span))
-    found = Counter(Case(path, int(good)) for path, good in kept.items())
-    for house, some in doors(span).items():
+    found = Counter(Observation(path, int(good)) for path, good in kept.items())
+    for house, some in group_doors_by_building(span).items():
         others = [door for door in some if door not in kept]
         silent = len(others) if house.startswith(named) else sum(door.startswith(named) for door in others)
-        found[Case(house, None, silent=True)] += silent
-        found[Case(house, 0)] += len(others) - silent
+        found[Observation(house, None, silent=True)] += silent
+        found[Observation(house, 0)] += len(others) - silent
     return +found
 
 
-def _contacts(span: Span) -> Counter[Case]:
+def _contacts(span: MonthRange) -> Counter[Observation]:
     """Count the cases of the contact indicator, in which a household without a contact is a failure."""
     rows = Contact.objects.filter(Q(ends_on=None) | Q(ends_on__gt=span.last), starts_on__lte=span.last)
     return _count_asking(span, tuple(set(rows.values_list("place_path", flat=True))))
 
 
-def _asks(span: Span) -> Counter[Case]:
+def _asks(span: MonthRange) -> Counter[Observation]:
     return _count_asking(span, ("",))
 
 
-def _helpers(span: Span) -> Iterable[int]:
+def _helpers(span: MonthRange) -> Iterable[int]:
     rows = Visit.objects.filter(**span.build_range_lookups("ended_at"), state=Visit.State.CONFIRMED)
     return rows.values_list("pair__helper__person", flat=True).distinct()
 
@@ -152,7 +159,7 @@ def register() -> None:
     """Register care's indicators, and its helpers as participants."""
     taking_part.register("care", _helpers)
     definitions.register(
-        Definition(
+        IndicatorDefinition(
             key="helped",
             heading="care",
             lead=True,
@@ -167,7 +174,7 @@ def register() -> None:
             count=_urgent,
             doors=UNHELPED,
         ),
-        Definition(
+        IndicatorDefinition(
             key="visited",
             heading="care",
             title=_("走访没有晚的人家"),
@@ -180,7 +187,7 @@ def register() -> None:
             caveat=True,
             doors=UNHELPED,
         ),
-        Definition(
+        IndicatorDefinition(
             key="walk",
             heading="care",
             title=_("帮扶人走到门口要几分钟"),
@@ -191,10 +198,10 @@ def register() -> None:
             how=_("按大人的步子，沿地图上的路从一幢楼走到另一幢，取正中间的那一对。不在地图上的楼不算。"),
             count=_walks,
             version=2,  # the first guessed from addresses where a building was not on the map
-            shape=Shape.MEDIAN,
+            shape=Aggregation.MEDIAN,
             doors=UNHELPED,
         ),
-        Definition(
+        IndicatorDefinition(
             key="contact",
             heading="contact",
             lead=True,
@@ -209,9 +216,9 @@ def register() -> None:
             count=_contacts,
             months=3,
             version=2,  # the first let one answer count for all of a contact's doors
-            doors=(Door(_("看哪里还没有联系人"), "care:contacts", VERB), WHO),
+            doors=(IndicatorLink(_("看哪里还没有联系人"), "care:contacts", VERB), WHO),
         ),
-        Definition(
+        IndicatorDefinition(
             key="contact-asked",
             heading="contact",
             title=_("自己找过、一天内得到回话的人家"),

@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.care.actions.acts import KIND
 from mulin.apps.care.models import Emergency
 from mulin.core.records import entry_text
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 
 Fact = dict[str, Any]
 
@@ -34,7 +34,7 @@ TELL: dict[str, Callable[[Fact], tuple[str, str]]] = {
 }
 
 
-def tell(line: Line) -> tuple[str, str]:
+def tell(line: EntryData) -> tuple[str, str]:
     """Return the sentence and the detail text of one register entry of care."""
     return TELL[line.verb](line.payload)
 

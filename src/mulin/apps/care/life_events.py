@@ -10,7 +10,13 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.care.models import OPEN, Pair
 from mulin.core.people import life_events
-from mulin.core.people.life_events import Merged, Part, ends, rests, stays
+from mulin.core.people.life_events import (
+    LifeEventHandlers,
+    OnMerge,
+    build_dormant_link,
+    build_ending_link,
+    build_unchanged_link,
+)
 from mulin.core.people.models import Person
 
 
@@ -26,17 +32,23 @@ def _preview(person: Person, now: datetime) -> Iterator[str]:
 
 life_events.register(
     "care",
-    Part(
+    LifeEventHandlers(
         links=(
-            ends(
-                "care.Pair.person", "her helper is told, and visits are cancelled", _find_open, Merged.ONE, ("helper",)
+            build_ending_link(
+                "care.Pair.person", "her helper is told, and visits are cancelled", _find_open, OnMerge.ONE, ("helper",)
             ),
-            rests("care.Helper.person", "her pairs end, and their households wait for another helper", Merged.ONE),
-            rests("care.Assessment.person", "nobody is matched to her and no review falls due", Merged.ONE),
-            rests("care.Ask.person", "it leaves the list of those who wait for an answer"),
-            stays("care.Emergency.person", "the look at her details must still be reviewed"),
-            rests("care.Stop.person", "an open stop leaves its round, and a settled one stays counted", Merged.ONE),
-            stays("care.Ban.person", "it holds again if she returns"),
+            build_dormant_link(
+                "care.Helper.person", "her pairs end, and their households wait for another helper", OnMerge.ONE
+            ),
+            build_dormant_link(
+                "care.Assessment.person", "nobody is matched to her and no review falls due", OnMerge.ONE
+            ),
+            build_dormant_link("care.Ask.person", "it leaves the list of those who wait for an answer"),
+            build_unchanged_link("care.Emergency.person", "the look at her details must still be reviewed"),
+            build_dormant_link(
+                "care.Stop.person", "an open stop leaves its round, and a settled one stays counted", OnMerge.ONE
+            ),
+            build_unchanged_link("care.Ban.person", "it holds again if she returns"),
         ),
         preview=_preview,
     ),

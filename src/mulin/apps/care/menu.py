@@ -2,35 +2,42 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 
 register(
-    Entry("care:desk", pgettext_lazy("menu", "结对帮扶"), Group.CARE, 10, verbs=("care.work",), tasks=("care.",)),
-    Entry(
-        "care:rounds", pgettext_lazy("menu", "走访和电话名单"), Group.CARE, 15, verbs=("care.work",), tasks=("rounds.",)
+    MenuEntry(
+        "care:desk", pgettext_lazy("menu", "结对帮扶"), MenuGroup.CARE, 10, verbs=("care.work",), tasks=("care.",)
     ),
-    Entry(
+    MenuEntry(
+        "care:rounds",
+        pgettext_lazy("menu", "走访和电话名单"),
+        MenuGroup.CARE,
+        15,
+        verbs=("care.work",),
+        tasks=("rounds.",),
+    ),
+    MenuEntry(
         "care:confirming",
         pgettext_lazy("menu", "走访核实"),
-        Group.CARE,
+        MenuGroup.CARE,
         20,
         verbs=("care.confirm",),
         tasks=("care.confirm",),
     ),
-    Entry(
+    MenuEntry(
         "care:glass",
         pgettext_lazy("menu", "紧急调阅"),
-        Group.CARE,
+        MenuGroup.CARE,
         40,
         verbs=("care.confirm",),
         tasks=("care.emergency",),
     ),
 )
 register(
-    Entry(
+    MenuEntry(
         "care:desk",
         pgettext_lazy("menu", "走访逾期名单"),
-        Group.SHORTCUTS,
+        MenuGroup.SHORTCUTS,
         30,
         verbs=("care.work",),
         query="?show=late",

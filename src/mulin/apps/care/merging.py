@@ -11,14 +11,14 @@ from django.utils.translation import gettext as _
 from mulin.apps.care.actions.needing import MOST
 from mulin.apps.care.models import OPEN, Assessment, Ban, Helper, Pair, Visit
 from mulin.core.people import merging
-from mulin.core.people.merging import Figure, Merging, Part
+from mulin.core.people.merging import MergeContext, MergeRules, RecordFigure
 from mulin.core.people.models import Person
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 HELPING = ("kind", "capacity", "skills", "dialects", "slots", "sex", "trained_until")
 
 
-def _settle(work: Merging) -> None:
+def _settle(work: MergeContext) -> None:
     _two_sides(work)
     _one_assessment(work)
     theirs = Helper.objects.filter(person=work.other).first()
@@ -28,27 +28,27 @@ def _settle(work: Merging) -> None:
     _one_pair(work)
 
 
-def _two_sides(work: Merging) -> None:
+def _two_sides(work: MergeContext) -> None:
     """Refuse a merge if one record helped, was banned from or confirmed the other, or their visits overlap."""
     both = (work.kept, work.other)
     crossed = {"helper__person__in": both, "person__in": both}
     paired = Pair.objects.filter(Q(state__in=OPEN) | Q(began_at__isnull=False), **crossed)
-    need(not paired.exists(), _("其中一份登记是另一份的帮扶人。自己不能帮扶自己，这是两个人，或者结对记错了。"))
-    need(not Ban.objects.filter(**crossed).exists(), _("这两份登记在帮扶里是分开的两个人，不能并成一个。"))
+    require(not paired.exists(), _("其中一份登记是另一份的帮扶人。自己不能帮扶自己，这是两个人，或者结对记错了。"))
+    require(not Ban.objects.filter(**crossed).exists(), _("这两份登记在帮扶里是分开的两个人，不能并成一个。"))
     names = [str(person.uuid) for person in both]
     visits = Visit.objects.filter(pair__helper__person__in=both)
     own = visits.filter(state=Visit.State.CONFIRMED, confirmer__in=names)
-    need(not own.exists(), _("其中一份登记核实过另一份的走访。自己不能核实自己，这是两个人，或者走访记错了。"))
+    require(not own.exists(), _("其中一份登记核实过另一份的走访。自己不能核实自己，这是两个人，或者走访记错了。"))
     times = visits.filter(began_at__isnull=False, ended_at__isnull=False).order_by("began_at", "pk")
     spans = times.values_list("pair__helper", "began_at", "ended_at")
     twice = any(
         one != other and ended and begins and begins < ended
         for (one, _began, ended), (other, begins, _ended) in pairwise(spans)
     )
-    need(not twice, _("两份登记在同一时间走访了两户人家，这是两个人，或者走访记错了。"))
+    require(not twice, _("两份登记在同一时间走访了两户人家，这是两个人，或者走访记错了。"))
 
 
-def _one_assessment(work: Merging) -> None:
+def _one_assessment(work: MergeContext) -> None:
     """End all but the latest current needs assessment of two merged records."""
     stands = Assessment.objects.filter(person__in=(work.kept, work.other), ended_at=None)
     latest = stands.order_by("-assessed_on", "-pk").first()
@@ -56,11 +56,11 @@ def _one_assessment(work: Merging) -> None:
         work.update_rows(stands.exclude(pk=latest.pk), ended_at=work.now)
 
 
-def _one_helper(work: Merging, own: Helper, theirs: Helper) -> None:
+def _one_helper(work: MergeContext, own: Helper, theirs: Helper) -> None:
     """Give the kept helper the households of both records; refuse if that exceeds the maximum."""
     active = Pair.objects.filter(state=Pair.State.ACTIVE, helper__in=(own, theirs))
     load = active.values("person").distinct().count()
-    need(load <= MOST, _("两份登记加起来结对了 %(n)s 户，一个人最多三户。请先结束几对，再并。") % {"n": load})
+    require(load <= MOST, _("两份登记加起来结对了 %(n)s 户，一个人最多三户。请先结束几对，再并。") % {"n": load})
     hers = Helper.objects.filter(pk=own.pk)
     if own.left_at is not None and theirs.left_at is None:
         work.update_rows(hers, left_at=None, **{name: getattr(theirs, name) for name in HELPING})
@@ -72,11 +72,11 @@ def _one_helper(work: Merging, own: Helper, theirs: Helper) -> None:
     work.update_rows(Helper.objects.filter(pk=theirs.pk, left_at=None), left_at=work.now)
 
 
-def _one_pair(work: Merging) -> None:
+def _one_pair(work: MergeContext) -> None:
     _end_doubles(work, Pair.objects.filter(person__in=(work.kept, work.other)), "helper")
 
 
-def _end_doubles(work: Merging, pairs: QuerySet[Pair], side: str) -> None:
+def _end_doubles(work: MergeContext, pairs: QuerySet[Pair], side: str) -> None:
     """End duplicate pairs of the same two people; the earliest continues and takes over the open visits."""
     goes_on: dict[int, Pair] = {}
     for pair in pairs.filter(state__in=OPEN).order_by("state", "made_at", "pk"):  # active before proposed
@@ -87,10 +87,10 @@ def _end_doubles(work: Merging, pairs: QuerySet[Pair], side: str) -> None:
             work.update_rows(double, state=Pair.State.ENDED, end=Pair.End.REPLACED, ended_at=work.now)
 
 
-def _figures(person: Person) -> Iterator[Figure]:
+def _figures(person: Person) -> Iterator[RecordFigure]:
     pairs = Pair.objects.filter(state=Pair.State.ACTIVE)
-    yield Figure(_("有几位帮扶人"), pairs.filter(person=person).count())
-    yield Figure(_("帮扶着几户"), pairs.filter(helper__person=person).count())
+    yield RecordFigure(_("有几位帮扶人"), pairs.filter(person=person).count())
+    yield RecordFigure(_("帮扶着几户"), pairs.filter(helper__person=person).count())
 
 
 def register() -> None:
@@ -103,4 +103,4 @@ def register() -> None:
         "care.Pair.person",
     )
     names = ("care.Visit.began_by", "care.Visit.recorder", "care.Visit.confirmer")
-    merging.register("care", Part(moves=moves, names=names, settle=_settle, figures=_figures))
+    merging.register("care", MergeRules(moves=moves, names=names, settle=_settle, figures=_figures))

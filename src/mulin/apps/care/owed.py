@@ -21,8 +21,8 @@ from mulin.apps.care.queries import due, near, pairs, stand_ins, week
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
-from mulin.core.records.owed import Kind
+from mulin.core.records.days import to_local_date
+from mulin.core.records.owed import TaskType
 
 HELPER, NOTICE = "helper__person__name", timedelta(days=14)
 HOME: dict[str, Any] = {"place": "person__place_path", "person": "person__uuid", "sensitive": "care"}
@@ -45,14 +45,14 @@ def _list(name: str) -> Callable[[str], str]:
     return lambda _key: reverse(f"care:{name}")
 
 
-def _follow_ups(name: str, title: str | Promise, which: Q, *, urgent: bool = False) -> Kind:
+def _follow_ups(name: str, title: str | Promise, which: Q, *, urgent: bool = False) -> TaskType:
     """Build a task type for follow-ups; colleagues see them too, so that none waits for an absent assignee."""
     waits = which & Q(done_at=None)
-    return Kind(
+    return TaskType(
         name,
         title,
         VERB,
-        lambda viewer, _now: gate.visible(FollowUp.objects.filter(waits), viewer, "list"),
+        lambda viewer, _now: gate.filter_visible(FollowUp.objects.filter(waits), viewer, "list"),
         day="raised_at",
         text="kind",
         key="uuid",
@@ -79,18 +79,18 @@ def _lapsing(viewer: Viewer, now: datetime) -> QuerySet[Assessment]:
     rows = Assessment.objects.filter(
         viewer.build_scope_filter(VERB, HOME["place"]), ended_at=None, person__left_on=None
     )
-    return rows.filter(expires_on__lte=local_day(now) + NOTICE)
+    return rows.filter(expires_on__lte=to_local_date(now) + NOTICE)
 
 
 def _paused(viewer: Viewer, now: datetime) -> QuerySet[Assessment]:
     here = viewer.build_scope_filter(VERB, HOME["place"])
-    return due.paused().filter(here, person__left_on=None, paused_until__lte=local_day(now))
+    return due.paused().filter(here, person__left_on=None, paused_until__lte=to_local_date(now))
 
 
 def _untrained(viewer: Viewer, now: datetime) -> QuerySet[Helper]:
     helping = Exists(Pair.objects.filter(helper=OuterRef("pk"), state=Pair.State.ACTIVE))
     rows = Helper.objects.filter(viewer.build_scope_filter(VERB, HOME["place"]), helping)
-    return rows.filter(trained_until__lte=local_day(now) + NOTICE)
+    return rows.filter(trained_until__lte=to_local_date(now) + NOTICE)
 
 
 def register() -> None:
@@ -99,7 +99,7 @@ def register() -> None:
         _follow_ups("care.follow_up", _("跟进帮扶"), ~Q(kind__in=[*URGENT, FollowUp.Kind.FOUND])),
         # Apart from the others, so that a pile of these does not hide a death.
         _follow_ups("care.found", _("了解情况"), Q(kind=FollowUp.Kind.FOUND)),
-        Kind(
+        TaskType(
             "care.alone",
             _("安排帮扶人"),
             VERB,
@@ -113,7 +113,7 @@ def register() -> None:
             by="assessed_by",
             **HOME,
         ),
-        Kind(
+        TaskType(
             "care.answers",
             _("征求结对意见"),
             VERB,
@@ -128,11 +128,11 @@ def register() -> None:
             by="run__made_by",
             **HOME,
         ),
-        Kind(
+        TaskType(
             "care.stand_in",
             _("安排替班"),
             VERB,
-            lambda viewer, now: stand_ins.uncovered(pairs.arranged(viewer), local_day(now)),
+            lambda viewer, now: stand_ins.uncovered(pairs.arranged(viewer), to_local_date(now)),
             day="helper__away_from",
             text=HELPER,
             refine=_name_helper,
@@ -141,11 +141,11 @@ def register() -> None:
             by="run__made_by",
             **HOME,
         ),
-        Kind(
+        TaskType(
             "care.visit",
             _("安排走访"),
             VERB,
-            lambda viewer, now: week.due(viewer, local_day(now)),
+            lambda viewer, now: week.due(viewer, to_local_date(now)),
             day="next_due",
             text=HELPER,
             refine=_name_helper,
@@ -156,7 +156,7 @@ def register() -> None:
             covers=("care.Pair.next_due",),
             **HOME,
         ),
-        Kind(
+        TaskType(
             "care.slip",
             _("录入走访回条"),
             VERB,
@@ -171,7 +171,7 @@ def register() -> None:
             by="planned_by",
             **OF_PAIR,
         ),
-        Kind(
+        TaskType(
             "care.confirm",
             _("核实走访"),
             CONFIRM,
@@ -186,7 +186,7 @@ def register() -> None:
             by="planned_by",
             **OF_PAIR,
         ),
-        Kind(
+        TaskType(
             "care.assess",
             _("重新评估"),
             VERB,
@@ -199,7 +199,7 @@ def register() -> None:
             covers=("care.Assessment.expires_on",),
             **HOME,
         ),
-        Kind(
+        TaskType(
             "care.paused",
             _("询问是否恢复走访"),
             VERB,
@@ -212,7 +212,7 @@ def register() -> None:
             covers=("care.Assessment.paused_until",),
             **HOME,
         ),
-        Kind(
+        TaskType(
             "care.training",
             _("安排帮扶人培训"),
             VERB,
@@ -225,7 +225,7 @@ def register() -> None:
             covers=("care.Helper.trained_until",),
             **HOME,
         ),
-        Kind(
+        TaskType(
             "care.ask",
             _("回电居民"),
             VERB,
@@ -238,7 +238,7 @@ def register() -> None:
             pile_url=partial(reverse, "care:asks"),
             **HOME,
         ),
-        Kind(
+        TaskType(
             "care.emergency",
             _("复核紧急调阅"),
             TRUST,

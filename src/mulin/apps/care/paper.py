@@ -18,11 +18,11 @@ from mulin.apps.care.queries.mine import door_code
 from mulin.apps.care.rules.codes import EYES, NEEDS, OUTCOMES, TIPS, split, told
 from mulin.core import storage
 from mulin.core.exports import Disclosure
-from mulin.core.language import in_english, short_day
-from mulin.core.pdf_response import as_pdf
+from mulin.core.language import format_short_date, is_english_active
+from mulin.core.pdf_response import render_pdf_response
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.places.queries import community_of, duty_phone, full_address, street
+from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict, format_full_address
 from mulin.engines import typeset
 
 SIDE = 300  # pixels of a face on paper
@@ -30,8 +30,8 @@ SIDE = 300  # pixels of a face on paper
 
 def _home(person: Person) -> tuple[str, str]:
     """Return the name and the duty phone of a person's community."""
-    home: Place | None = community_of(person.place_path)
-    return home.title if home else _("社区"), duty_phone(home, street())
+    home: Place | None = find_community_of_path(person.place_path)
+    return home.title if home else _("社区"), choose_duty_phone(home, find_subdistrict())
 
 
 def sees_badly(person: int) -> bool:
@@ -44,14 +44,14 @@ def _letter(to: Person, subject: str, paragraphs: Sequence[str], today: date, *,
     return typeset.Letter(
         sender=sender,
         phone=phone,
-        recipient=[to.name, full_address(to.place)],
+        recipient=[to.name, format_full_address(to.place)],
         day=today,
         greeting=_("%(name)s，您好：") % {"name": to.name},
         subject=subject,
         paragraphs=[*paragraphs, _("有不合适的地方，随时打电话 %(phone)s，可以换人，不用说理由。") % {"phone": phone}],
         signature=[sender],
         large=large,
-        english=in_english(),
+        english=is_english_active(),
     )
 
 
@@ -68,7 +68,7 @@ def letters(pairs: Sequence[Pair], known: Mapping[int, Assessment], *, today: da
     """Render a letter to each side of every pair; the helper's shows the address only once both have agreed."""
     found = [letter for pair in pairs for letter in _both(pair, known.get(pair.person_id), today)]
     discloses = _both_sides(pairs, gettext_noop("打印结对的信"))
-    return as_pdf("letter", found, file="letters", place_path=_shared(pairs), discloses=discloses)
+    return render_pdf_response("letter", found, file="letters", place_path=_shared(pairs), discloses=discloses)
 
 
 def _both(pair: Pair, stands: Assessment | None, today: date) -> list[typeset.Letter]:
@@ -78,14 +78,17 @@ def _both(pair: Pair, stands: Assessment | None, today: date) -> list[typeset.Le
         hers = [_("%(name)s愿意来帮您：%(what)s。电话 %(phone)s。") % _about(helper, what)]
         his = [
             _("谢谢您愿意帮%(name)s：%(what)s。电话 %(phone)s。") % _about(home, what),
-            _("门牌：%(door)s。") % {"door": full_address(home.place)},
+            _("门牌：%(door)s。") % {"door": format_full_address(home.place)},
             *(str(tip) for tip in told(stands.tips if stands else "", TIPS)),
         ]
     else:
         hers = [_("%(name)s想来帮您：%(what)s。您愿意吗？请告诉社区。") % _about(helper, what)]
         his = [_("有一位邻居需要人：%(what)s。您愿意吗？双方都愿意了，再告诉您是哪一家。") % _about(home, what)]
     if pair.first_on and pair.last_on:
-        days = _("替班：%(first)s到%(last)s") % {"first": short_day(pair.first_on), "last": short_day(pair.last_on)}
+        days = _("替班：%(first)s到%(last)s") % {
+            "first": format_short_date(pair.first_on),
+            "last": format_short_date(pair.last_on),
+        }
         hers.append(days)
         his.append(days)
     subject = _("结对帮扶")
@@ -103,7 +106,7 @@ def _about(person: Person, what: str) -> dict[str, str]:
 def slips(request: HttpRequest, pairs: Sequence[Pair]) -> HttpResponse:
     """Render visit slips for helpers without a phone, to be signed by the resident and entered by a worker."""
     discloses = _both_sides(pairs, gettext_noop("打印走访回条"))
-    return as_pdf(
+    return render_pdf_response(
         "form", [_slip(request, pair) for pair in pairs], file="visit", place_path=_shared(pairs), discloses=discloses
     )
 
@@ -124,7 +127,7 @@ def _slip(request: HttpRequest, pair: Pair) -> typeset.Form:
         hand_in=_("交到社区窗口"),
         link=request.build_absolute_uri(reverse("care:pair", args=[pair.uuid])),
         code=pair.uuid.hex[:8].upper(),
-        english=in_english(),
+        english=is_english_active(),
     )
 
 
@@ -150,15 +153,15 @@ def door(
         day=today,
         link=request.build_absolute_uri(reverse("care:here", args=[door_code(person)])),
         scan=_("帮扶人到了扫这里"),
-        english=in_english(),
+        english=is_english_active(),
     )
     discloses = Disclosure([person.uuid, *(helper.person.uuid for helper in helpers)], "care", gettext_noop("打印门卡"))
-    return as_pdf("poster", card, file="door", place_path=person.place_path, discloses=discloses)
+    return render_pdf_response("poster", card, file="door", place_path=person.place_path, discloses=discloses)
 
 
 def _square(one: Contact | Helper) -> bytes:
     """Return a portrait cropped square for the door card, or empty bytes if there is no readable photo."""
-    data = storage.read(one.photo.path) if one.photo else None
+    data = storage.read_file(one.photo.path) if one.photo else None
     if data is None:
         return b""
     try:

@@ -19,10 +19,10 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications import personal
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
-from mulin.core.places.queries import community_path
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.places.queries import get_community_path
 from mulin.core.records.models import Thread
-from mulin.core.records.sealed import shred_all
+from mulin.core.records.sealed import redact_sealed_texts
 
 
 def _pairs(person: Person) -> QuerySet[Pair]:
@@ -38,13 +38,13 @@ def _contacts(person: Person) -> QuerySet[Contact]:
     return Contact.objects.filter(phone=person.phone) if person.phone else Contact.objects.none()
 
 
-def _lines(person: Person) -> Iterator[Row]:
+def _lines(person: Person) -> Iterator[PersonalDataRow]:
     where = _("帮扶")
     for one in Assessment.objects.filter(person=person).order_by("pk"):
         words = _("、").join(str(word) for word in (*told(one.needs, NEEDS), *told(one.tips, TIPS)))
-        yield Row(one.assessed_on, _("需要什么帮助"), f"{one.get_risk_display()}：{words}", where)
+        yield PersonalDataRow(one.assessed_on, _("需要什么帮助"), f"{one.get_risk_display()}：{words}", where)
     for helper in Helper.objects.filter(person=person):
-        yield Row(helper.added_at, _("做帮扶人"), helper.get_kind_display(), where)
+        yield PersonalDataRow(helper.added_at, _("做帮扶人"), helper.get_kind_display(), where)
     for pair in _pairs(person).select_related("person", "helper__person").order_by("pk"):
         helps = pair.helper.person_id == person.pk
         # A helper is shown the resident's name only while the pair is active.
@@ -53,45 +53,51 @@ def _lines(person: Person) -> Iterator[Row]:
             if helps and pair.state != Pair.State.ACTIVE
             else f"{(pair.person if helps else pair.helper.person).name} "
         )
-        yield Row(pair.made_at, _("我帮的人") if helps else _("帮我的人"), f"{other}{pair.get_state_display()}", where)
+        yield PersonalDataRow(
+            pair.made_at, _("我帮的人") if helps else _("帮我的人"), f"{other}{pair.get_state_display()}", where
+        )
     for visit in Visit.objects.filter(pair__in=_pairs(person)).order_by("pk"):
         text = f"{visit.get_service_display()} · {visit.get_state_display()}"
-        yield Row(visit.starts_at, _("走访"), text, where)
+        yield PersonalDataRow(visit.starts_at, _("走访"), text, where)
     for found in FollowUp.objects.filter(pair__person=person).order_by("pk"):
-        yield Row(found.raised_at, found.get_kind_display(), found.get_result_display(), where)
+        yield PersonalDataRow(found.raised_at, found.get_kind_display(), found.get_result_display(), where)
     for ban in _bans(person).select_related("reason").order_by("pk"):
-        yield Row(ban.set_at, _("不再结对"), _("理由是密封的"), where)
+        yield PersonalDataRow(ban.set_at, _("不再结对"), _("理由是密封的"), where)
     for asked in Ask.objects.filter(person=person).select_related("contact").order_by("pk"):
-        yield Row(asked.asked_at, _("请人联系"), asked.contact.name, where)
+        yield PersonalDataRow(asked.asked_at, _("请人联系"), asked.contact.name, where)
     for opened in Emergency.objects.filter(person=person).order_by("pk"):
-        yield Row(opened.opened_at, _("紧急查看"), opened.get_reason_display(), where)
+        yield PersonalDataRow(opened.opened_at, _("紧急查看"), opened.get_reason_display(), where)
     for contact in _contacts(person).order_by("pk"):
-        yield Row(contact.starts_on, _("有事找谁"), f"{contact.name} {contact.get_role_display()}", contact.place_path)
+        yield PersonalDataRow(
+            contact.starts_on, _("有事找谁"), f"{contact.name} {contact.get_role_display()}", contact.place_path
+        )
 
 
-def _fates(person: Person) -> Iterator[Fate]:
-    yield Fate(Assessment.objects.filter(person=person))
-    yield Fate(Helper.objects.filter(person=person))
-    yield Fate(_pairs(person))
-    yield Fate(_bans(person))
-    yield Fate(Ask.objects.filter(person=person))
-    yield Fate(Emergency.objects.filter(person=person))
-    yield Fate(_contacts(person))
+def _fates(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(Assessment.objects.filter(person=person))
+    yield ErasureOutcome(Helper.objects.filter(person=person))
+    yield ErasureOutcome(_pairs(person))
+    yield ErasureOutcome(_bans(person))
+    yield ErasureOutcome(Ask.objects.filter(person=person))
+    yield ErasureOutcome(Emergency.objects.filter(person=person))
+    yield ErasureOutcome(_contacts(person))
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> Done:
+def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     """Delete all of a person's care data; shredding the sealed reasons of bans leaves a register entry."""
     bans = list(_bans(person).select_related("reason", "person"))
     threads = {thread.place_path: thread for thread in Thread.objects.filter(kind=KIND)}
-    reasons = [(threads[community_path(ban.person.place_path)], ban.reason) for ban in bans]
-    shred_all(reasons, by=by, now=now)
+    reasons = [(threads[get_community_path(ban.person.place_path)], ban.reason) for ban in bans]
+    redact_sealed_texts(reasons, by=by, now=now)
     for contact in _contacts(person).select_related("photo"):
         drop_photo(contact=contact, by=SYSTEM, now=now)
     for helper in Helper.objects.filter(person=person).select_related("photo", "person"):
         faces.drop(row=helper, by=SYSTEM, now=now)
     pairs = list(_pairs(person))
     visits = Visit.objects.filter(pair__in=pairs)
-    personal.forget([*map(notices.about, pairs), *map(notices.about, visits)])  # the other side was told her name
+    personal.delete_notifications_about(
+        [*map(notices.about, pairs), *map(notices.about, visits)]
+    )  # the other side was told her name
     for pair in pairs:
         if pair.state == Pair.State.ACTIVE:
             notices.erased(pair, person.pk, now)
@@ -99,7 +105,7 @@ def _forget(person: Person, by: Viewer, now: datetime) -> Done:
     own = [model._default_manager.filter(person=person) for model in (Ask, Emergency, Helper, Assessment)]  # noqa: SLF001
     for rows in (_bans(person), _pairs(person), _contacts(person), *own):
         gone += rows.delete()[0]
-    return Done(gone)
+    return ErasureResult(gone)
 
 
 def _busy() -> QuerySet[Any, Any]:

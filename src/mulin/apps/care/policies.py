@@ -145,7 +145,7 @@ def register() -> None:
     gate.register(Pair, PairPolicy())
     gate.register(Visit, VisitPolicy())
     gate.register(FollowUp, FollowUpPolicy())
-    gate.register(Ban, gate.Holders(TRUST, "person__place_path"))
+    gate.register(Ban, gate.PermissionPolicy(TRUST, "person__place_path"))
     gate.register(Run, RunPolicy())
     gate.register(Contact, ContactPolicy())
     gate.register(Ask, AskPolicy())

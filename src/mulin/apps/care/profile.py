@@ -14,11 +14,11 @@ from mulin.apps.care.models import Assessment, Pair, Visit
 from mulin.apps.care.rules import codes
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.people import profile
-from mulin.core.people.access_log import log_look
+from mulin.core.people.access_log import log_person_access
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Cell, Link, build_due_cell
 
 VERB = "care.work"
@@ -29,7 +29,7 @@ HAPPENED = (Visit.State.BEGUN, Visit.State.ENDED, Visit.State.CONFIRMED)
 def _select_visits(viewer: Viewer) -> QuerySet[Visit]:
     """Return the visits on which the helper came and met the resident, as far as the viewer may see them."""
     rows = Visit.objects.filter(state__in=HAPPENED, began_at__isnull=False)
-    return gate.visible(rows.exclude(outcome=codes.NOT_MET), viewer, "list")
+    return gate.filter_visible(rows.exclude(outcome=codes.NOT_MET), viewer, "list")
 
 
 def _match_visited(viewer: Viewer, since: datetime | None) -> Q:
@@ -40,31 +40,33 @@ def _match_visited(viewer: Viewer, since: datetime | None) -> Q:
 def _find_last_visits(people: Sequence[Person], viewer: Viewer, now: datetime) -> Iterable[tuple[int, datetime]]:
     rows = _select_visits(viewer).filter(pair__person__in=people)
     last = dict(rows.values_list("pair__person").annotate(at=Max("began_at")))
-    log_look([one.uuid for one in people if one.pk in last], field="care", purpose=PURPOSE, viewer=viewer, now=now)
+    log_person_access(
+        [one.uuid for one in people if one.pk in last], field="care", purpose=PURPOSE, viewer=viewer, now=now
+    )
     return last.items()
 
 
 def _build_next_visit(pairs: list[Pair], viewer: Viewer, now: datetime) -> Cell | None:
-    today = local_day(now)
+    today = to_local_date(now)
     planned = Visit.objects.filter(pair__in=pairs, state=Visit.State.PLANNED, ends_at__gte=now)
-    if visit := gate.visible(planned, viewer, "list").order_by("starts_at").first():
-        return Cell(short_day(local_day(visit.starts_at), today), note=_("已约好"))
+    if visit := gate.filter_visible(planned, viewer, "list").order_by("starts_at").first():
+        return Cell(format_short_date(to_local_date(visit.starts_at), today), note=_("已约好"))
     due = min((pair.next_due for pair in pairs if pair.next_due), default=None)
     return build_due_cell(due, today) if due else None
 
 
-def _build_profile(person: Person, viewer: Viewer, now: datetime) -> profile.Profile:
+def _build_profile(person: Person, viewer: Viewer, now: datetime) -> profile.ProfileSection:
     if not viewer.can(VERB, person.place_path):
-        return profile.Profile()
-    rows = gate.visible(Pair.objects.filter(person=person, state=Pair.State.ACTIVE), viewer, "list")
+        return profile.ProfileSection()
+    rows = gate.filter_visible(Pair.objects.filter(person=person, state=Pair.State.ACTIVE), viewer, "list")
     pairs = list(rows.select_related("helper__person").order_by("pk"))
-    assessment = gate.visible(Assessment.objects.filter(person=person, ended_at=None), viewer, "read").first()
+    assessment = gate.filter_visible(Assessment.objects.filter(person=person, ended_at=None), viewer, "read").first()
     if pairs or assessment:
-        log_look([person.uuid], field="care", purpose=PURPOSE, viewer=viewer, now=now)
+        log_person_access([person.uuid], field="care", purpose=PURPOSE, viewer=viewer, now=now)
     coming = _build_next_visit(pairs, viewer, now) if pairs else None
     if assessment and assessment.paused_until:
-        coming = Cell(_("暂停走访"), note=short_day(assessment.paused_until, local_day(now)))
-    return profile.Profile(
+        coming = Cell(_("暂停走访"), note=format_short_date(assessment.paused_until, to_local_date(now)))
+    return profile.ProfileSection(
         glances=[(_("下次走访"), coming)] if coming else [],
         links=[Link(_("结对帮扶"), reverse("care:person", args=[person.uuid]), "hand-heart", _("服务"))],
         carers=[(pair.helper.person, _("替班帮扶人") if pair.covers_id else _("帮扶人")) for pair in pairs],
@@ -74,4 +76,4 @@ def _build_profile(person: Person, viewer: Viewer, now: datetime) -> profile.Pro
 
 def register() -> None:
     profile.register("care", _build_profile)
-    profile.register_visits("care", _find_last_visits, verb=VERB, since=_match_visited)
+    profile.register_visit_source("care", _find_last_visits, verb=VERB, since=_match_visited)

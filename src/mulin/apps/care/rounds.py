@@ -17,10 +17,10 @@ from mulin.apps.care.queries.rounds import SETTLED, select_open_stops, select_vi
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people import dealings, merging, personal_data, profile
-from mulin.core.people.dealings import Dealing
+from mulin.core.people.dealings import HistoryItem
 from mulin.core.people.models import Person
 from mulin.core.records import owed, retention
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench.action_pages import Text
 
 TWO_YEARS = 731
@@ -35,9 +35,9 @@ def _link_round(key: str) -> str:
     return reverse("care:round", args=[UUID(key.partition("/")[0])])
 
 
-def _build_task_kind(kind: Round.Kind, title: Text, icon: str) -> owed.Kind:
+def _build_task_kind(kind: Round.Kind, title: Text, icon: str) -> owed.TaskType:
     round_, stop = (Cast(column, TextField()) for column in ("round__uuid", "uuid"))
-    return owed.Kind(
+    return owed.TaskType(
         f"rounds.{kind}",
         title,
         VERB,
@@ -65,23 +65,23 @@ def _match_visited(viewer: Viewer, since: datetime | None) -> Q:
     return Q(pk__in=(rows.filter(noted_at__gte=since) if since else rows).values("person"))
 
 
-def _list_dealings(person: Person, viewer: Viewer, most: int) -> Iterator[Dealing]:
-    rows = gate.visible(Stop.objects.filter(person=person, noted_at__isnull=False), viewer, "list")
+def _list_dealings(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+    rows = gate.filter_visible(Stop.objects.filter(person=person, noted_at__isnull=False), viewer, "list")
     for stop in rows.select_related("round").order_by("-noted_at", "-pk")[:most]:
         url = reverse("care:round", args=[stop.round.uuid]) if viewer.can(VERB, stop.round.place_path) else ""
         what, stands = stop.round.get_kind_display(), stop.get_outcome_display()
-        yield Dealing(stop.noted_at or stop.round.made_at, what, stop.round.title, stands=str(stands), url=url)
+        yield HistoryItem(stop.noted_at or stop.round.made_at, what, stop.round.title, stands=str(stands), url=url)
 
 
-def _list_lines(person: Person) -> Iterator[personal_data.Row]:
+def _list_lines(person: Person) -> Iterator[personal_data.PersonalDataRow]:
     for stop in Stop.objects.filter(person=person).select_related("round").order_by("pk"):
         text = f"{stop.round.title} {stop.get_outcome_display()}".strip()
-        yield personal_data.Row(
+        yield personal_data.PersonalDataRow(
             stop.noted_at or stop.round.made_at, stop.round.get_kind_display(), text, str(_("帮扶"))
         )
 
 
-def _settle_stops(work: merging.Merging) -> None:
+def _settle_stops(work: merging.MergeContext) -> None:
     """Copy a settled outcome to the kept record where both merged records are in the same round."""
     for stop in Stop.objects.filter(person=work.other, outcome__in=SETTLED).order_by("pk"):
         hers = Stop.objects.filter(person=work.kept, round=stop.round_id).exclude(outcome__in=SETTLED)
@@ -89,27 +89,29 @@ def _settle_stops(work: merging.Merging) -> None:
 
 
 def _select_old_rounds(now: datetime, days: int) -> QuerySet[Round]:
-    return Round.objects.filter(due_on__lt=local_day(retention.before(now, days))).order_by("pk")
+    return Round.objects.filter(due_on__lt=to_local_date(retention.compute_retention_cutoff(now, days))).order_by("pk")
 
 
 def register() -> None:
     """Register the policies, tasks, history, merging, personal data and retention of rounds."""
-    gate.register(Round, gate.Holders(VERB))
-    gate.register(Stop, gate.Holders(VERB, "person__place_path"))
+    gate.register(Round, gate.PermissionPolicy(VERB))
+    gate.register(Stop, gate.PermissionPolicy(VERB, "person__place_path"))
     owed.register(*(_build_task_kind(kind, *words) for kind, words in TASKS.items()))
-    profile.register_visits("rounds", _find_last_visits, verb=VERB, since=_match_visited)
+    profile.register_visit_source("rounds", _find_last_visits, verb=VERB, since=_match_visited)
     dealings.register("rounds", _list_dealings, dealings.Topic.VISITS)
-    merging.register("rounds", merging.Part(moves=("care.Stop.person",), settle=_settle_stops))
+    merging.register("rounds", merging.MergeRules(moves=("care.Stop.person",), settle=_settle_stops))
     personal_data.register(
         "rounds",
         _("走访和电话名单"),
         lines=_list_lines,
-        fates=lambda person: [personal_data.Fate(Stop.objects.filter(person=person))],
-        erase=lambda person, _by, _now: personal_data.Done(Stop.objects.filter(person=person).delete()[0]),
+        fates=lambda person: [personal_data.ErasureOutcome(Stop.objects.filter(person=person))],
+        erase=lambda person, _by, _now: personal_data.ErasureResult(Stop.objects.filter(person=person).delete()[0]),
         covers=["care.Stop"],
         rank=56,
     )
     ground = _("事情办完就不该再留（个人信息保护法第十九条），天数是本地定的")
     retention.register(
-        retention.Kept("care.rounds", _("走访和电话名单"), TWO_YEARS, ground, _select_old_rounds, retention.delete)
+        retention.RetentionCategory(
+            "care.rounds", _("走访和电话名单"), TWO_YEARS, ground, _select_old_rounds, retention.delete_rows
+        )
     )

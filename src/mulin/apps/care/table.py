@@ -11,7 +11,7 @@ from mulin.apps.care.models import Ask, Assessment, Contact, Helper, Pair, Visit
 from mulin.apps.care.queries.pairs import needs_of
 from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RHYTHMS, SLOTS, TIPS, Text, told
 from mulin.core.people.models import Person
-from mulin.core.people.table import WHO, Whereabouts
+from mulin.core.people.table import PERSON_HEADINGS, PersonColumns
 
 BETWEEN = "；"  # some of the words have a comma in them
 
@@ -30,10 +30,10 @@ def _helped(rows: list[Pair | Assessment]) -> tuple[str, object]:
 def home_table(rows: Iterable[Pair | Assessment]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per household, with its needs, helpers and next visit."""
     yield (
-        *WHO, "需要帮什么", "有多要紧", "多久去一次", "上门要注意", "什么时候方便", "哪天以前要重新看过", "本人签了字",
+        *PERSON_HEADINGS, "需要帮什么", "有多要紧", "多久去一次", "上门要注意", "什么时候方便", "哪天以前要重新看过", "本人签了字",
         "帮扶人", "下一次",
     )  # fmt: skip
-    homes, where = defaultdict[Person, list[Pair | Assessment]](list), Whereabouts()
+    homes, where = defaultdict[Person, list[Pair | Assessment]](list), PersonColumns()
     for row in rows:
         homes[row.person].append(row)
     known = needs_of(person.pk for person in homes)
@@ -50,8 +50,8 @@ def home_table(rows: Iterable[Pair | Assessment]) -> Iterator[tuple[object, ...]
 
 def helper_table(rows: QuerySet[Helper]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per helper, with skills and available times."""
-    yield *WHO, "身份", "最多结对几户", "会帮什么", "会说", "什么时候有空", "男女", "培训管到哪天"
-    where = Whereabouts()
+    yield *PERSON_HEADINGS, "身份", "最多结对几户", "会帮什么", "会说", "什么时候有空", "男女", "培训管到哪天"
+    where = PersonColumns()
     for row in rows.select_related("person__place"):
         codes = _words(row.skills, NEEDS), _words(row.dialects, DIALECTS), _words(row.slots, SLOTS)
         yield (
@@ -68,7 +68,7 @@ def visit_table(rows: QuerySet[Visit]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per visit, latest first."""
     yield "去谁家", "社区", "门牌", "谁去", "去做什么", "约在", "几点到", "几点走", "到哪一步", "怎么样"
     rows = rows.select_related("pair__person__place", "pair__helper__person").order_by("-starts_at", "pk")
-    where = Whereabouts()
+    where = PersonColumns()
     for row in rows.iterator(chunk_size=500):
         what = row.pair.helper.person.name, row.get_service_display(), row.starts_at, row.began_at, row.ended_at
         yield *where.get_cells(row.pair.person), *what, row.get_state_display(), row.get_outcome_display()
@@ -83,7 +83,7 @@ def contact_table(rows: QuerySet[Contact]) -> Iterator[tuple[object, ...]]:
 
 def ask_table(rows: QuerySet[Ask]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per resident who is waiting to be contacted."""
-    yield *WHO, "请谁联系", "什么时候请的"
-    where = Whereabouts()
+    yield *PERSON_HEADINGS, "请谁联系", "什么时候请的"
+    where = PersonColumns()
     for row in rows:
         yield *where.get_cells(row.person), row.contact.name, row.asked_at

@@ -14,37 +14,39 @@ from mulin.apps.care.actions.visits import FORGOTTEN, need_one_door, reckon_due
 from mulin.apps.care.models import Visit
 from mulin.apps.care.rules.people import among, identity
 from mulin.core import gate
-from mulin.core.events import VisitMoved, publish
+from mulin.core.events import VisitMoved, publish_event
 from mulin.core.records.day_corrections import (
-    Source,
-    list_column_days,
-    note_correction,
+    CorrectableDateSource,
+    list_column_dates,
+    record_date_correction,
     register,
 )
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import Writer
-from mulin.core.refusals import need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import RegisterWriter
+from mulin.core.refusals import require
 
 LABELS = {"began_at": _("到达时间"), "ended_at": _("离开时间")}
 
 
 def _save_times(row: Visit, now: datetime) -> None:
     began, ended, pair = row.began_at or now, row.ended_at or now, row.pair
-    need(began <= ended, _("走的时间比到的时间还早，请检查。"))
-    need(ended - began <= FORGOTTEN, _("%(name)s：一次走访没有这么长，请看看回条。") % {"name": pair.person.name})
+    require(began <= ended, _("走的时间比到的时间还早，请检查。"))
+    require(ended - began <= FORGOTTEN, _("%(name)s：一次走访没有这么长，请看看回条。") % {"name": pair.person.name})
     for one in (pair.person, pair.helper.person):
-        need(local_day(began) <= (one.left_on or date.max), _("%(name)s那时已经不在这里住了。") % {"name": one.name})
+        require(
+            to_local_date(began) <= (one.left_on or date.max), _("%(name)s那时已经不在这里住了。") % {"name": one.name}
+        )
     need_one_door(row, pair.helper_id, began, ended)
     row.save()
     reckon_due(pair, now)
 
 
-def _follow(row: Visit, _was: Mapping[str, Any], writer: Writer) -> None:
+def _follow(row: Visit, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     """Reverse a corrected visit's hours and have it confirmed again, as the confirmation was of the old times."""
     by, now = writer.by, writer.now
-    need(not among(by, row.pair.person.uuid, row.pair.helper.person.uuid), _("这件事和您自己有关，要请同事来办。"))
+    require(not among(by, row.pair.person.uuid, row.pair.helper.person.uuid), _("这件事和您自己有关，要请同事来办。"))
     if row.state in {Visit.State.ENDED, Visit.State.CONFIRMED}:
-        publish(VisitMoved(str(row.uuid), by.ref, identity(by), now))
+        publish_event(VisitMoved(str(row.uuid), by.ref, identity(by), now))
         row.state, row.recorder, row.confirmer, row.confirmed_at = Visit.State.ENDED, identity(by), "", None
     _save_times(row, now)
 
@@ -52,16 +54,16 @@ def _follow(row: Visit, _was: Mapping[str, Any], writer: Writer) -> None:
 def take_times(row: Visit, times: tuple[datetime, datetime], ref: str, now: datetime) -> None:
     """Set a visit's times to those that its time-bank hours were corrected to."""
     for (name, label), value in zip(LABELS.items(), times, strict=True):
-        note_correction(row, label, getattr(row, name), value, ref=ref, now=now)
+        record_date_correction(row, label, getattr(row, name), value, ref=ref, now=now)
         setattr(row, name, value)
     _save_times(row, now)
 
 
 register(
     Visit,
-    Source(
-        may_correct=lambda row, by: gate.may(by, VERB, row),
-        list_days=lambda row: list_column_days(row, **LABELS) if row.ended_at else [],
+    CorrectableDateSource(
+        may_correct=lambda row, by: gate.has_permission(by, VERB, row),
+        list_days=lambda row: list_column_dates(row, **LABELS) if row.ended_at else [],
         follow=_follow,
         note=_("下次走访的日子随之重新计算。已计入的时长整笔冲销，更正后重新核实、审核。"),
         shown_on=attrgetter("pair"),

@@ -12,8 +12,8 @@ from django.db.models import Case, Exists, OuterRef, Q, Sum, Value, When
 from mulin.apps.collective import queries
 from mulin.apps.collective.models import KINDS, OPENING, TERMS, Asset, Books, Contract, Payout, build_terms
 from mulin.apps.collective.rules import law, rent
-from mulin.core.places.queries import community_path
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.days import to_local_date
 
 Plain = dict[str, Any]
 FEW = 2  # with fewer neighbours in its own community a lease is compared across the sub-district
@@ -51,19 +51,19 @@ def prices(rows: Sequence[Contract], today: date) -> dict[str, list[Price]]:
         return {}
     running = Counter(row.kind for row in sized if row.earns and row.starts_on <= today <= row.ends_on)
     rare = {row.kind for row in sized if running[row.kind] <= FEW}
-    near = Q(kind__in=rare) | Q(place_path__startswith=community_path(sized[0].place_path))
+    near = Q(kind__in=rare) | Q(place_path__startswith=get_community_path(sized[0].place_path))
     others = Contract.objects.filter(near, state=Contract.State.SIGNED, starts_on__lte=today, ends_on__gte=today)
     others = others.exclude(ground=Contract.Ground.HOUSEHOLDS).filter(area__gt=0)
     found: dict[str, list[Price]] = defaultdict(list)
     for key, kind, path, area, *terms in others.values_list("pk", "kind", "place_path", "area", *TERMS):
-        found[kind].append((key, community_path(path), rent.price(build_terms(*terms), area, today)))
+        found[kind].append((key, get_community_path(path), rent.price(build_terms(*terms), area, today)))
     return found
 
 
 def neighbours(row: Contract, known: Mapping[str, list[Price]]) -> list[Price]:
     """Return the prices of other leases of the same kind, from the same community if it has enough."""
     others = [one for one in known.get(row.kind, ()) if one[0] != row.pk] if row.kind and row.area else []
-    home = community_path(row.place_path)
+    home = get_community_path(row.place_path)
     near = [one for one in others if one[1] == home]
     return near if len(near) >= FEW else others
 
@@ -109,7 +109,7 @@ def _stays(row: Contract, today: date) -> bool:
     """
     if row.state != Contract.State.DROPPED:
         return True
-    listed, dropped = local_day(row.thread.opened_at), local_day(row.thread.changed_at)
+    listed, dropped = to_local_date(row.thread.opened_at), to_local_date(row.thread.changed_at)
     known = row.ground == Contract.Ground.BEFORE and (dropped - listed).days > law.MISTAKE_DAYS
     return (known or row.called_off_on is not None) and (today - dropped).days <= law.DROPPED_DAYS
 

@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.collective.rules import rent
 from mulin.apps.collective.wording import day, yuan
 from mulin.core.records import entry_text
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 
 KINDS = ("books", "contract", "payout", "statement")
 TELL = {
@@ -83,7 +83,7 @@ def _list_changes(verb: str, fact: Mapping[str, Any]) -> Iterator[str]:
         yield yuan(fact["fen"])
 
 
-def describe(line: Line) -> str:
+def describe(line: EntryData) -> str:
     """Return a register entry's changes, with old and new values, followed by its reason and resolution."""
     fact = line.payload
     if line.verb == "left_undecided":

@@ -17,21 +17,21 @@ from mulin.apps.collective import queries, wording
 from mulin.apps.collective.models import Asset, Books, Contract, Payout
 from mulin.apps.collective.rules import measures, rent
 from mulin.core import costs, typed
-from mulin.core.fields import AmountField, AreaField, DayField, ReadField, TokenField, WholeField
-from mulin.core.groups.models import Kind as GroupKind
-from mulin.core.groups.queries import officers
+from mulin.core.fields import AmountField, AreaField, DayField, ParsedTextField, TokenField, WholeNumberField
+from mulin.core.groups.models import GroupKind
+from mulin.core.groups.queries import list_office_holders
 from mulin.core.meetings.rules.usual import SHIPPED
-from mulin.core.places.choosing import WithPlaces
+from mulin.core.places.choosing import PlaceChoicesMixin
 from mulin.core.places.models import Place
 from mulin.core.records.models import Thread
-from mulin.core.records.numbering import parse
-from mulin.core.refusals import need
+from mulin.core.records.numbering import parse_register_number
+from mulin.core.refusals import require
 
 CHOOSE = ("", _("请选择"))
 DUES_OFFERED, PERIODS_OFFERED = 24, 8
 
 
-class RiseField(ReadField):
+class RiseField(ParsedTextField):
     """A field for a rent increase, read as (hundredths of a percent, interval in years, fen)."""
 
     def read(self, text: str) -> tuple[int, int, int]:
@@ -40,16 +40,19 @@ class RiseField(ReadField):
 
     def describe(self, text: str, value: tuple[int, int, int]) -> str:
         """Return the rent increase in words, or "" if it was typed as the help text shows."""
-        years, rise = value[1], f"{costs.figure(value[2])}元" if value[2] else f"{costs.figure(value[0])}%"
-        typed_so = typed.plain(text).replace(" ", "") in {f"每{years}年{rise}", f"每年{rise}"}
+        years, rise = (
+            value[1],
+            f"{costs.format_hundredths(value[2])}元" if value[2] else f"{costs.format_hundredths(value[0])}%",
+        )
+        typed_so = typed.normalize_input(text).replace(" ", "") in {f"每{years}年{rise}", f"每年{rise}"}
         if typed_so or not (value[0] or value[2]):
             return ""
         if value[2]:
             return gettext("每 %(n)s 年涨 %(sum)s") % {"n": years, "sum": wording.yuan(value[2])}
-        return gettext("每 %(n)s 年涨 %(rise)s%%") % {"n": years, "rise": costs.figure(value[0])}
+        return gettext("每 %(n)s 年涨 %(rise)s%%") % {"n": years, "rise": costs.format_hundredths(value[0])}
 
 
-class Read(ReadField):
+class Read(ParsedTextField):
     """A field for a reference or account number that a function validates; nothing is echoed back."""
 
     def __init__(self, check: Callable[[str], str], **kwargs: Any) -> None:
@@ -74,8 +77,8 @@ class Bytes(forms.FileField):
 
 
 def _public_number(text: str) -> str:
-    number = parse(text)
-    need(
+    number = parse_register_number(text)
+    require(
         Thread.objects.filter(number=number, public=True).exists(),
         _("没有 %(number)s 这个编号。") % {"number": number},
     )
@@ -116,7 +119,7 @@ class MonthsForm(Once):
     )
 
 
-class BooksForm(WithPlaces):
+class BooksForm(PlaceChoicesMixin):
     """A form naming the group whose books are to be opened."""
 
     kind = forms.ChoiceField(
@@ -133,10 +136,10 @@ class RuleForm(Once):
 
     starts_on = DayField(label=_("起始日期"), initial=timezone.localdate)
     small_fen = AmountField(label=_("凭纪要即可签订的合同总额上限（元）"), required=False)
-    small_years = WholeField(label=_("凭纪要即可签订的租期上限（年）"), min_value=1, max_value=rent.LONGEST_YEARS)
+    small_years = WholeNumberField(label=_("凭纪要即可签订的租期上限（年）"), min_value=1, max_value=rent.LONGEST_YEARS)
     large_fen = AmountField(label=_("大额收支标准（元）"))
-    large_days = WholeField(label=_("大额收支公布时限（天）"), min_value=1, max_value=90)
-    objection_days = WholeField(label=_("异议期（天）"), min_value=1, max_value=90)
+    large_days = WholeNumberField(label=_("大额收支公布时限（天）"), min_value=1, max_value=90)
+    objection_days = WholeNumberField(label=_("异议期（天）"), min_value=1, max_value=90)
     source = forms.CharField(label=_("文件依据"), max_length=200)
 
     def clean_small_fen(self) -> int:
@@ -193,7 +196,7 @@ class TermsForm(OfAssets):
 
     def __init__(self, *args: Any, books: Books, **kwargs: Any) -> None:
         super().__init__(*args, assets=books.assets.exclude(state=Asset.State.GONE), **kwargs)
-        names = dict.fromkeys(one.holder_name for one in officers(books.group, timezone.localdate()))
+        names = dict.fromkeys(one.holder_name for one in list_office_holders(books.group, timezone.localdate()))
         offer(self, "insider", [("", _("都不是")), *((name, name) for name in names)])
 
     def contract(self) -> Contract:

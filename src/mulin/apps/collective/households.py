@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.collective import queries, wording
 from mulin.apps.collective.models import Books, Payout, Portion, Stake
 from mulin.apps.collective.rules import law
-from mulin.core.groups.serving import Member
+from mulin.core.groups.serving import ServingMember
 from mulin.core.people.models import Person
 
 
@@ -113,7 +113,7 @@ def describe_own_shares(books: Books, day: date) -> str:
     return _("集体股 %(shares)s也参加分配，分得的留在账上。") % {"shares": wording.shares(int(own))} if own else ""
 
 
-def share_household(group: str, day: date, one: Member, other: Member) -> bool:
+def share_household(group: str, day: date, one: ServingMember, other: ServingMember) -> bool:
     """Return whether a collective's member list puts two members in one household on a day."""
     rows = queries.on(Stake.objects.filter(books__group__uuid=group), day).exclude(household="")
     first, second = (Q(person=who.person) if who.person else Q(person=None, name=who.name) for who in (one, other))

@@ -17,12 +17,12 @@ from mulin.apps.collective.households import Payment
 from mulin.apps.collective.models import Stake
 from mulin.apps.collective.rules import law, measures
 from mulin.core import typed
-from mulin.core.fields import DayField, ReadField, YearField
+from mulin.core.fields import DayField, ParsedTextField, YearField
 
 HOUSEHOLD_HELP = _("户号相同的是一户，分红由一个人领；空着就由本人领")
 
 
-class SharesField(ReadField):
+class SharesField(ParsedTextField):
     """A field for a number of shares, stored in hundredths."""
 
     def read(self, text: str) -> int:
@@ -31,7 +31,9 @@ class SharesField(ReadField):
 
     def describe(self, text: str, value: int) -> str:
         """Return the shares in digits, or "" if they were typed in digits."""
-        return "" if re.fullmatch(r"[\d,]+(?:\.\d\d?)? ?[股份]?", typed.plain(text)) else wording.shares(value)
+        return (
+            "" if re.fullmatch(r"[\d,]+(?:\.\d\d?)? ?[股份]?", typed.normalize_input(text)) else wording.shares(value)
+        )
 
 
 class AccountForm(Once):

@@ -2,13 +2,13 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 
 register(
-    Entry(
+    MenuEntry(
         "collective:overview",
         pgettext_lazy("menu", "集体资产"),
-        Group.MEETINGS,
+        MenuGroup.MEETINGS,
         50,
         verbs=("collective.keep",),
         near=("/desk/collective/", "/contracts/", "/payouts/", "/statements/"),

@@ -44,13 +44,13 @@ def _day(day: date) -> str:
 
 
 def _yuan(fen: int) -> str:
-    return f"{costs.figure(fen)}元"
+    return f"{costs.format_hundredths(fen)}元"
 
 
 def _word_lease(row: Contract) -> str:
     with translation.override("zh-hans"):
         months = str(row.get_months_display())
-    rise = _yuan(row.rise_fen) if row.rise_fen else f"{costs.figure(row.rise)}%" if row.rise else ""
+    rise = _yuan(row.rise_fen) if row.rise_fen else f"{costs.format_hundredths(row.rise)}%" if row.rise else ""
     rises = f"，每{row.rise_years}年涨{rise}" if rise else ""
     term = f"{_day(row.starts_on)}至{_day(row.ends_on)}"
     return f"同意把{row.what}租给{row.tenant}：{term}，首年租金{_yuan(row.yearly)}，{months}{rises}"
@@ -96,7 +96,7 @@ def find_waiting(number: str) -> Draft | None:
     )
 
 
-def _describe(number: str) -> drafts.Draft | None:
+def _describe(number: str) -> drafts.DraftProposal | None:
     row = find_waiting(number)
     if row is None:
         return None
@@ -106,19 +106,19 @@ def _describe(number: str) -> drafts.Draft | None:
         duty, due = f"签订{row.what}的合同", row.starts_on
     else:
         duty, due = f"把{row.contract.what}合同的变更书面告知承租方", date.min
-    return drafts.Draft(word_motion(row), find_subject(row), duty, due)
+    return drafts.DraftProposal(word_motion(row), find_subject(row), duty, due)
 
 
-def _follow(resolution: str) -> drafts.Step | None:
+def _follow(resolution: str) -> drafts.DraftNextStep | None:
     if plan := Payout.objects.filter(resolution=resolution, state="decided").first():
         href = reverse("collective:payout", args=[plan.thread.number])
-        return drafts.Step(_("发放收益"), href, _("每户的金额已算好，请导出签收单或银行文件，发放后登记。"))
+        return drafts.DraftNextStep(_("发放收益"), href, _("每户的金额已算好，请导出签收单或银行文件，发放后登记。"))
     if lease := Contract.objects.filter(resolution=resolution, state="draft").first():
         href = f"{reverse('collective:contract', args=[lease.thread.number])}?do=sign"
-        return drafts.Step(_("登记签订"), href, _("已获准，签订后登记并上传合同原件。"))
+        return drafts.DraftNextStep(_("登记签订"), href, _("已获准，签订后登记并上传合同原件。"))
     return None
 
 
 def register() -> None:
     """Register draft contracts, amendments and payouts as a source of motions for meetings."""
-    drafts.register("collective", drafts.Source(_describe, _follow))
+    drafts.register("collective", drafts.DraftSource(_describe, _follow))

@@ -17,7 +17,7 @@ from mulin.core.records import figures
 from mulin.core.records.models import Money
 
 
-def _accounts(span: news.Span) -> Iterator[news.Piece]:
+def _accounts(span: news.NewsPeriod) -> Iterator[news.Story]:
     """Yield a story on the latest accounts that each group posted in a time span."""
     rows = Statement.objects.filter(
         kind=Statement.Kind.ACCOUNT,
@@ -30,7 +30,7 @@ def _accounts(span: news.Span) -> Iterator[news.Piece]:
         board, number = json.loads(row.content), row.thread.number
         came, went = (wording.yuan(sum(fen for _kind, fen in board[way])) for way in ("came", "went"))
         said = f"{wording.span(row.first, row.last)}，收入 {came}，支出 {went}，还剩 {wording.yuan(board['closing'])}。"
-        yield news.Piece(
+        yield news.Story(
             key=f"account:{number}",
             section=news.NEARBY,
             title=f"{row.thread.holder}公布账目",
@@ -56,4 +56,4 @@ def _income(path: str, first: date, last: date) -> int:
 def register() -> None:
     """Register the story on posted accounts and the income figure with the newspaper."""
     news.register("collective", _accounts)
-    figures.register(figures.Figure("collective.income", _("集体和业主共有的收入（元）"), _income))
+    figures.register(figures.QuotableFigure("collective.income", _("集体和业主共有的收入（元）"), _income))

@@ -17,7 +17,7 @@ from mulin.apps.collective.policies import VERB
 from mulin.apps.collective.rules import law
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Money
 
 WEEK = timedelta(days=7)
@@ -28,7 +28,7 @@ def _contracts(viewer: Viewer) -> QuerySet[Contract]:
 
 
 def _unposted(viewer: Viewer, now: datetime) -> QuerySet[Books]:
-    return Books.objects.filter(viewer.build_scope_filter(VERB), next_on__lt=local_day(now))
+    return Books.objects.filter(viewer.build_scope_filter(VERB), next_on__lt=to_local_date(now))
 
 
 def _missing(viewer: Viewer, _now: datetime) -> QuerySet[Books]:
@@ -59,9 +59,9 @@ def _within_days(task: owed.Task, _today: date) -> owed.Task:
     return replace(task, key=number, due=task.due + timedelta(days=int(days)))
 
 
-def _kind(name: str, title: Any, page: str, query: str = "", **more: Any) -> owed.Kind:
+def _kind(name: str, title: Any, page: str, query: str = "", **more: Any) -> owed.TaskType:
     more.setdefault("key", "thread__number")
-    return owed.Kind(
+    return owed.TaskType(
         name=f"collective.{name}",
         title=title,
         verb=VERB,
@@ -78,7 +78,7 @@ def register() -> None:
             _("催收租金"),
             "contract",
             "?do=rent",
-            rows=lambda viewer, now: _contracts(viewer).filter(next_due__lte=local_day(now)),
+            rows=lambda viewer, now: _contracts(viewer).filter(next_due__lte=to_local_date(now)),
             day="next_due",
             text="what",
             whom="tenant",
@@ -88,7 +88,7 @@ def register() -> None:
             "ending",
             _("处理到期合同"),
             "contract",
-            rows=lambda viewer, now: queries.ending(_contracts(viewer), local_day(now)),
+            rows=lambda viewer, now: queries.ending(_contracts(viewer), to_local_date(now)),
             day="ends_on",
             whom="tenant",
             text="what",

@@ -12,8 +12,8 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.collective import households, queries, wording
 from mulin.apps.collective.models import KINDS, LocalRule, Payout, Portion, Stake, Statement
-from mulin.core.language import in_english
-from mulin.core.places.queries import community_of, duty_phone, street
+from mulin.core.language import is_english_active
+from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
 from mulin.core.records import money
 from mulin.core.records.models import Money
 from mulin.engines import typeset
@@ -28,9 +28,10 @@ def _sheet(row: Statement | Payout, title: str, blocks: list[typeset.Block], day
         title=title,
         number=row.thread.number,
         blocks=blocks,
-        phone=row.books.group.phone or duty_phone(community_of(row.books.place_path), street()),
+        phone=row.books.group.phone
+        or choose_duty_phone(find_community_of_path(row.books.place_path), find_subdistrict()),
         day=day,
-        english=in_english(),
+        english=is_english_active(),
         **more,
     )
 
@@ -90,7 +91,7 @@ def account(row: Statement, day: date, link: str) -> typeset.Record:
     board = json.loads(row.content)
     blocks: list[typeset.Block] = []
     if later := list(queries.corrections(row)):
-        left = wording.yuan(board["closing"] + money.totals(later).left)
+        left = wording.yuan(board["closing"] + money.compute_money_totals(later).left)
         blocks += [
             typeset.Framed(_("这份账后来有更正，更正以后还剩 %(left)s。") % {"left": left}, tone="warm"),
             _lines(later),

@@ -16,11 +16,11 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people import dealings, merging, personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
-from mulin.core.places.queries import community_path
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.places.queries import get_community_path
 from mulin.core.records import retention
-from mulin.core.records.days import local_day, midnight
-from mulin.core.refusals import need
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.refusals import require
 
 STAYS = _("成员名册和分配记录是集体的会计档案，也是您权利的凭据")
 STAKE, PORTION, ACCOUNT = _("集体的份额"), _("集体收益分配"), _("领分红的账号")
@@ -44,56 +44,60 @@ def _held(row: Stake) -> str:
     return " · ".join(filter(None, said))
 
 
-def _lines(person: Person) -> Iterator[Row]:
+def _lines(person: Person) -> Iterator[PersonalDataRow]:
     for row in _stakes(person):
-        yield Row(row.starts_on, str(STAKE), _held(row), row.books.thread.number, str(STAYS))
+        yield PersonalDataRow(row.starts_on, str(STAKE), _held(row), row.books.thread.number, str(STAYS))
         if row.account:
-            yield Row(row.starts_on, str(ACCOUNT), row.account, row.books.thread.number)
+            yield PersonalDataRow(row.starts_on, str(ACCOUNT), row.account, row.books.thread.number)
     for one in _portions(person):
         plan = one.payout
-        yield Row(plan.decided_on, str(PORTION), wording.portion(one, plan), plan.thread.number, str(STAYS))
+        yield PersonalDataRow(plan.decided_on, str(PORTION), wording.portion(one, plan), plan.thread.number, str(STAYS))
 
 
-def _fates(person: Person) -> Iterator[Fate]:
-    yield Fate(Stake.objects.filter(person=person), str(STAYS))
-    yield Fate(Stake.objects.filter(person=person).exclude(account=""))
+def _fates(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(Stake.objects.filter(person=person), str(STAYS))
+    yield ErasureOutcome(Stake.objects.filter(person=person).exclude(account=""))
 
 
-def _forget(person: Person, _by: Viewer, _now: datetime) -> Done:
+def _forget(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
     """Clear a person's bank accounts and unlink the stakes; the name stays on the member list."""
     gone = Stake.objects.filter(person=person).exclude(account="").update(account="")
     kept = Stake.objects.filter(person=person).update(person=None)
-    return Done(gone, ((kept, str(STAYS)),) if kept else ())
+    return ErasureResult(gone, ((kept, str(STAYS)),) if kept else ())
 
 
-def _dealings(person: Person, viewer: Viewer, most: int) -> list[dealings.Dealing]:
+def _dealings(person: Person, viewer: Viewer, most: int) -> list[dealings.HistoryItem]:
     found = []
-    stakes = list(gate.visible(_stakes(person), viewer, "counter")[:most])
+    stakes = list(gate.filter_visible(_stakes(person), viewer, "counter")[:most])
     for row in stakes:
         url = reverse("collective:board", args=[row.books.thread.number])
-        found.append(dealings.Dealing(midnight(row.starts_on), STAKE, _held(row), url=url))
-    for one in gate.visible(_portions(person), viewer, "counter")[:most] if stakes else ():
+        found.append(dealings.HistoryItem(start_of_day(row.starts_on), STAKE, _held(row), url=url))
+    for one in gate.filter_visible(_portions(person), viewer, "counter")[:most] if stakes else ():
         plan = one.payout
         text, url = (
             f"{plan.title} · {wording.portion(one, plan)}",
             reverse("collective:payout", args=[plan.thread.number]),
         )
-        found.append(dealings.Dealing(plan.thread.changed_at, PORTION, text, plan.get_state_display(), url))
+        found.append(dealings.HistoryItem(plan.thread.changed_at, PORTION, text, plan.get_state_display(), url))
     return sorted(found, key=lambda one: one.at, reverse=True)
 
 
-def _settle(merge: merging.Merging) -> None:
+def _settle(merge: merging.MergeContext) -> None:
     """Refuse a merge that would give one person two stakes in a collective, or stakes in two villages."""
     for one in Stake.objects.filter(person=merge.kept, ends_on=None):
         for other in Stake.objects.filter(person=merge.other, ends_on=None):
-            beside = one.books_id != other.books_id and community_path(one.place_path) == community_path(
+            beside = one.books_id != other.books_id and get_community_path(one.place_path) == get_community_path(
                 other.place_path
             )
-            need(beside, _("两条登记各有一份集体的份额。请先去掉多的那一份，再合并。"))
+            require(beside, _("两条登记各有一份集体的份额。请先去掉多的那一份，再合并。"))
 
 
 def _old_accounts(now: datetime, days: int) -> QuerySet[Stake]:
-    return Stake.objects.filter(ends_on__lt=local_day(retention.before(now, days))).exclude(account="").order_by("pk")
+    return (
+        Stake.objects.filter(ends_on__lt=to_local_date(retention.compute_retention_cutoff(now, days)))
+        .exclude(account="")
+        .order_by("pk")
+    )
 
 
 def _clear(rows: Sequence[Stake], _now: datetime) -> int:
@@ -112,7 +116,9 @@ def register() -> None:
         rank=44,
         busy=lambda: Stake.objects.exclude(person=None).values("person"),
     )
-    merging.register("collective", merging.Part(moves=("collective.Stake.person",), settle=_settle))
+    merging.register("collective", merging.MergeRules(moves=("collective.Stake.person",), settle=_settle))
     dealings.register("collective", _dealings)
     title, source = _("份额终止以后的银行账号"), _("最后一次分红发完就用不着了，是本地定的")
-    retention.register(retention.Kept("collective.accounts", title, ACCOUNT_DAYS, source, _old_accounts, _clear))
+    retention.register(
+        retention.RetentionCategory("collective.accounts", title, ACCOUNT_DAYS, source, _old_accounts, _clear)
+    )

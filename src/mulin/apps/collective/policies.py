@@ -38,9 +38,9 @@ class Hers:
 
 
 def register() -> None:
-    gate.register(Books, gate.Public(VERB))
+    gate.register(Books, gate.PublicPolicy(VERB))
     for model in (Asset, Contract, Payout, Statement):
-        gate.register(model, gate.Public(VERB, "books__place_path"))
-    gate.register(Amendment, gate.Public(VERB, "contract__place_path"))
+        gate.register(model, gate.PublicPolicy(VERB, "books__place_path"))
+    gate.register(Amendment, gate.PublicPolicy(VERB, "contract__place_path"))
     gate.register(Stake, Hers())
     gate.register(Portion, Hers("stake__"))

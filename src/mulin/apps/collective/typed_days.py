@@ -19,14 +19,14 @@ from mulin.apps.collective.rules.law import CHANGED
 from mulin.apps.collective.wording import day
 from mulin.core.gate import Viewer
 from mulin.core.records.day_corrections import (
-    Source,
-    TypedDay,
-    list_column_days,
+    CorrectableDate,
+    CorrectableDateSource,
+    list_column_dates,
     register,
 )
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import Writer
-from mulin.core.refusals import need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import RegisterWriter
+from mulin.core.refusals import require
 
 APPLIED = "day_applied"  # the entry that holds the row's new hash
 
@@ -35,49 +35,49 @@ def _may_correct(row: Contract | Stake | Statement, by: Viewer) -> bool:
     return by.can(VERB, row.books.place_path)
 
 
-def _follow_statement(row: Statement, _was: Mapping[str, Any], writer: Writer) -> None:
+def _follow_statement(row: Statement, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     assert row.posted_on  # noqa: S101  it is the day that was corrected
-    need(local_day(row.thread.opened_at) <= row.posted_on, _("张贴的日子不能早于打印，也不能在将来。"))
+    require(to_local_date(row.thread.opened_at) <= row.posted_on, _("张贴的日子不能早于打印，也不能在将来。"))
     row.objections_on = row.posted_on + timedelta(days=LocalRule.get_in_force(row.posted_on).objection_days)
     BooksTransaction(writer, row.books).save_with_entry(row, APPLIED)
 
 
-def _follow_contract(row: Contract, _was: Mapping[str, Any], writer: Writer) -> None:
+def _follow_contract(row: Contract, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     need_other_hands(row, writer.by)
     if row.signed_on and (since := row.in_force_on or row.decided_on):
         said = _("合同不能倒签：签字和开始的日子都不能早于%(day)s，那天它才获准。")
-        need(row.signed_on >= since, said % {"day": day(since)})
+        require(row.signed_on >= since, said % {"day": day(since)})
     BooksTransaction(writer, row.books).save_with_entry(row, APPLIED)
 
 
-def _list_stake_days(row: Stake) -> list[TypedDay]:
+def _list_stake_days(row: Stake) -> list[CorrectableDate]:
     """Return a stake's correctable dates, without a carried-over start date or a date of death.
 
     Where a stake was changed or inherited, the rows that follow it depend on its last day.
     """
     hers = row.books.stakes.filter(person=row.person_id, name=row.name, pk__lt=row.pk)
     carried_on = hers.filter(ended=CHANGED, ends_on=row.starts_on - timedelta(days=1)).exists()
-    first = [] if carried_on else [TypedDay("starts_on", _("起始日期"), row.starts_on, planned=True)]
-    return first + (list_column_days(row, ends_on=_("终止日期")) if row.ended not in {"", "died", CHANGED} else [])
+    first = [] if carried_on else [CorrectableDate("starts_on", _("起始日期"), row.starts_on, planned=True)]
+    return first + (list_column_dates(row, ends_on=_("终止日期")) if row.ended not in {"", "died", CHANGED} else [])
 
 
-def _follow_stake(row: Stake, was: Mapping[str, Any], writer: Writer) -> None:
-    need(row.starts_on <= (row.ends_on or row.starts_on), _("终止的日子要在份额开始以后，不能在将来。"))
+def _follow_stake(row: Stake, was: Mapping[str, Any], writer: RegisterWriter) -> None:
+    require(row.starts_on <= (row.ends_on or row.starts_on), _("终止的日子要在份额开始以后，不能在将来。"))
     if "starts_on" in was:
         need_free_start(row, was["starts_on"], writer.by)
     if "ends_on" in was:
         hers = row.books.stakes.filter(person=row.person_id, name=row.name, starts_on__gt=row.starts_on)
         again = hers.exclude(pk=row.pk).filter(starts_on__lte=row.ends_on)
-        need(not again.exists(), _("那一天以前，这位成员已经重新登记了份额。"))
+        require(not again.exists(), _("那一天以前，这位成员已经重新登记了份额。"))
     row.save()
     BooksTransaction(writer, row.books).record_row_hashes(row.books.thread, APPLIED, [row])
 
 
-_source = partial(Source, may_correct=_may_correct, parent=attrgetter("books"))
+_source = partial(CorrectableDateSource, may_correct=_may_correct, parent=attrgetter("books"))
 register(
     Statement,
     _source(
-        list_days=lambda row: list_column_days(row, posted_on=_("张贴日期")),
+        list_days=lambda row: list_column_dates(row, posted_on=_("张贴日期")),
         follow=_follow_statement,
         note=_("异议期随之重新计算，更正会公开。"),
         thread=attrgetter("thread"),
@@ -86,7 +86,7 @@ register(
 register(
     Contract,
     _source(
-        list_days=lambda row: list_column_days(row, signed_on=_("签订日期")),
+        list_days=lambda row: list_column_dates(row, signed_on=_("签订日期")),
         follow=_follow_contract,
         thread=attrgetter("thread"),
     ),

@@ -50,13 +50,16 @@ def yuan(fen: int) -> str:
 
 def area(hundredths: int) -> str:
     """Format an area in square metres and in mu; zero gives an empty string."""
-    facts = {"metres": costs.figure(hundredths), "mu": costs.figure(rent.rounded(hundredths * 3, 2000))}
+    facts = {
+        "metres": costs.format_hundredths(hundredths),
+        "mu": costs.format_hundredths(rent.rounded(hundredths * 3, 2000)),
+    }
     return _("%(metres)s 平方米（%(mu)s 亩）") % facts if hundredths else ""
 
 
 def shares(hundredths: int) -> str:
     """Format hundredths of a share as a number of shares."""
-    return _("%(n)s 股") % {"n": costs.figure(hundredths)}
+    return _("%(n)s 股") % {"n": costs.format_hundredths(hundredths)}
 
 
 @dataclass(frozen=True)
@@ -86,7 +89,7 @@ def _rent(one: Plain) -> str:
     if one["rise"]:
         every = ngettext("，每 %(n)s 年涨 %(rise)s%%", "，每 %(n)s 年涨 %(rise)s%%", one["rise_years"])
         rises = _("，每年涨 %(rise)s%%") if one["rise_years"] == 1 else every
-        said += rises % {"n": one["rise_years"], "rise": costs.figure(one["rise"])}
+        said += rises % {"n": one["rise_years"], "rise": costs.format_hundredths(one["rise"])}
     if one.get("rise_fen"):
         rises = _("，每年涨 %(sum)s") if one["rise_years"] == 1 else _("，每 %(n)s 年涨 %(sum)s")
         said += rises % {"n": one["rise_years"], "sum": yuan(one["rise_fen"])}

@@ -18,16 +18,16 @@ from mulin.apps.culture.festival_days import FestivalDays
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.policies import VERB
 from mulin.apps.culture.queries.activities import ACTIVE, File
-from mulin.core.groups.models import Group, Kind, Office
+from mulin.core.groups.models import Group, GroupKind, Office
 from mulin.core.notifications import watching
-from mulin.core.notifications.kinds import Wording
+from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.models import Setback
-from mulin.core.notifications.short_forms import Short
+from mulin.core.notifications.short_forms import ShortMessage
 from mulin.core.notifications.watching import Arrangement, Cause, Obstacle
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
-from mulin.core.places.open_days import HoursHistory, is_closed
-from mulin.core.records.days import local_day
+from mulin.core.places.open_days import HoursHistory, is_permanently_closed
+from mulin.core.records.days import to_local_date
 
 WATCH, State = "culture.setback", SignUp.State
 AHEAD = timedelta(days=14)  # so long before an office ends, a successor is asked for
@@ -64,14 +64,18 @@ def _list_too_large(activity: Activity) -> list[Person]:
 def _find_room_obstacle(
     activity: Activity, room: Facility, dates: Sequence[Occasion], listed: _Listed, history: HoursHistory
 ) -> Obstacle | None:
-    if any(is_closed(room, local_day(row.starts_at)) for row in dates):
+    if any(is_permanently_closed(room, to_local_date(row.starts_at)) for row in dates):
         text = f"“{activity.title}”：{room.name}停用了。请先别去那里，社区定好地方再通知您。"
-        return Obstacle(Cause.ROOM_CLOSED, Wording(text, Short(f"{room.name}停用了，请先别去", title=activity.title)))
+        return Obstacle(
+            Cause.ROOM_CLOSED, MessageWording(text, ShortMessage(f"{room.name}停用了，请先别去", title=activity.title))
+        )
     if any(history.is_now_outside_hours(room, row.starts_at, row.ends_at, arranged_at=row.changed_at) for row in dates):
-        return watching.warn_of_hours(activity.title, room.name)
+        return watching.build_opening_hours_obstacle(activity.title, room.name)
     if room.capacity and room.capacity < listed.placed:
         text = f"“{activity.title}”：{room.name}坐不下所有报了名的人，社区正在想办法。去以前请先打电话问社区。"
-        return Obstacle(Cause.ROOM_SMALL, Wording(text, Short("场地坐不下，去以前请先打电话", title=activity.title)))
+        return Obstacle(
+            Cause.ROOM_SMALL, MessageWording(text, ShortMessage("场地坐不下，去以前请先打电话", title=activity.title))
+        )
     if room.capacity and room.capacity < (activity.places or 0):  # everybody who has a place still has a seat
         return Obstacle(Cause.ROOM_SMALL)
     return None
@@ -84,9 +88,13 @@ def _is_leaderless(activity: Activity, offices: Sequence[Office], day: date) -> 
     """
     if activity.group and activity.group.ended_on and activity.group.ended_on <= day:
         return True
-    if activity.leader_id is None and activity.group and activity.group.kind not in {Kind.ASSOCIATION, Kind.TEAM}:
+    if (
+        activity.leader_id is None
+        and activity.group
+        and activity.group.kind not in {GroupKind.ASSOCIATION, GroupKind.TEAM}
+    ):
         return False  # its staff run it
-    announced = local_day(activity.thread.opened_at)
+    announced = to_local_date(activity.thread.opened_at)
     held = [office for office in offices if office.ends_on is None or office.ends_on >= announced]
     if any(office.person and office.person.left_on for office in held):
         return False
@@ -102,7 +110,7 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
     if not dates:
         return
     activities = list(Activity.objects.filter(pk__in=dates).select_related("thread", "group", "parent").order_by("pk"))
-    listed, today = _count_listed(activities), local_day(now)
+    listed, today = _count_listed(activities), to_local_date(now)
     history = HoursHistory(row.room_id for some in dates.values() for row in some if row.room_id)
     offices = Office.objects.filter(group__in={one.group_id for one in activities if one.group_id})
     by_group: dict[int | None, list[Office]] = defaultdict(list)
@@ -115,7 +123,7 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
             key=f"{activity.number}/seats",
             title=title,
             detail=format_lazy("{} {}", _("报名人数"), people.people) if people.people else "",
-            day=local_day(own[0].starts_at),
+            day=to_local_date(own[0].starts_at),
             place_path=activity.place_path,
             url=reverse("culture:keep", args=[activity.number]),
             link=reverse("culture:activity", args=[activity.number]),
@@ -126,26 +134,26 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
             yield replace(
                 whole,
                 key=f"{activity.number}/{room.uuid}",
-                day=local_day(there[0].starts_at),
+                day=to_local_date(there[0].starts_at),
                 rests_on={(Facility, room.pk)},
                 obstacle=_find_room_obstacle(activity, room, there, people, history),
                 people=partial(list_expected_people, activity, there, now),
-                all_clear=Wording(
+                all_clear=MessageWording(
                     f"“{title}”：{room.name}又能用了，照常在那里办。",
-                    Short(f"{room.name}又能用了，照常办", title=title),
+                    ShortMessage(f"{room.name}又能用了，照常办", title=title),
                 ),
                 all_clear_after={
-                    **watching.clear_hours(title, room.name),
-                    Cause.ROOM_SMALL: Wording(
+                    **watching.build_opening_hours_all_clear(title, room.name),
+                    Cause.ROOM_SMALL: MessageWording(
                         f"“{title}”：{room.name}坐得下了，有名额的都可以来。",
-                        Short("坐得下了，有名额的都可以来", title=title),
+                        ShortMessage("坐得下了，有名额的都可以来", title=title),
                     ),
                 },
             )
         yield from festivals.list_arrangements(whole, activity, now)
         if activity.places and people.people:
             text = f"“{title}”：名额减少了，你们一起报名坐不下。还想来，请分开报名或者少报几位。"
-            too_few = Obstacle(Cause.SEATS, Wording(text, Short("名额减少了，请分开报名", title=title)))
+            too_few = Obstacle(Cause.SEATS, MessageWording(text, ShortMessage("名额减少了，请分开报名", title=title)))
             yield replace(
                 whole,
                 obstacle=too_few if people.largest > activity.places - activity.kept else None,
@@ -153,7 +161,7 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
             )
         if activity.group_id:
             runners = [one for one in by_group[activity.group_id] if activity.leader_id in {None, one.person_id}]
-            day = min(local_day(own[-1].starts_at), today + AHEAD)
+            day = min(to_local_date(own[-1].starts_at), today + AHEAD)
             yield replace(
                 whole,
                 key=f"{activity.number}/leader",
@@ -170,10 +178,11 @@ def list_setbacks(activity: Activity) -> list[Setback]:
 def has_closed_room(file: File) -> bool:
     """Return whether any coming date of an activity is in a room that has been closed."""
     return any(
-        slot.open and slot.row.room and is_closed(slot.row.room, local_day(slot.row.starts_at)) for slot in file.slots
+        slot.open and slot.row.room and is_permanently_closed(slot.row.room, to_local_date(slot.row.starts_at))
+        for slot in file.slots
     )
 
 
 def register() -> None:
     """Register the watch that detects obstacles to coming activities."""
-    watching.register(watching.Watch(WATCH, _("调整受影响的活动"), VERB, list_arrangements))
+    watching.register(watching.ArrangementWatch(WATCH, _("调整受影响的活动"), VERB, list_arrangements))

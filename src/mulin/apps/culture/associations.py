@@ -21,14 +21,14 @@ from mulin.apps.culture.rules import filing
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group
-from mulin.core.groups.queries import run_by, runs
+from mulin.core.groups.queries import list_groups_managed_by, may_manage_group
 from mulin.core.people import personal_data, phone
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 from mulin.core.records import checks, entry_text, owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
-from mulin.core.records.writing import Line, told
+from mulin.core.records.writing import EntryData, group_entries_by_thread
 from mulin.core.refusals import Refusal
 
 ANSWER = timedelta(days=15)  # for the sub-district to file or send back; a local custom
@@ -43,7 +43,11 @@ class AssociationPolicy:
         if purpose == "desk":
             return rows.filter(workers)
         if purpose == KEEP:
-            return rows.filter(workers | Q(group__in=run_by(viewer, timezone.localdate()))) if workers else rows
+            return (
+                rows.filter(workers | Q(group__in=list_groups_managed_by(viewer, timezone.localdate())))
+                if workers
+                else rows
+            )
         return rows if purpose == "read" else rows.exclude(state=filing.CLOSED)
 
     def may(self, viewer: Viewer, verb: str, row: Association) -> bool:
@@ -51,7 +55,7 @@ class AssociationPolicy:
         if verb == "read" or viewer.ref == SYSTEM.ref:
             return True
         if verb == KEEP:
-            return viewer.can(RUN, row.group.place_path) or runs(viewer, row.group, timezone.localdate())
+            return viewer.can(RUN, row.group.place_path) or may_manage_group(viewer, row.group, timezone.localdate())
         return viewer.can(verb, row.group.place_path)
 
 
@@ -79,13 +83,13 @@ TELL: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
 }
 
 
-def _tell(line: Line) -> tuple[str, str]:
+def _tell(line: EntryData) -> tuple[str, str]:
     return TELL[line.verb](line.payload)
 
 
 def _check() -> Iterator[int | checks.Finding]:
     """Verify that each association's state and posted figures match its register entries."""
-    said = dict(told(Entry.objects.filter(thread__kind=THREAD)))
+    said = dict(group_entries_by_thread(Entry.objects.filter(thread__kind=THREAD)))
     for row in Association.objects.select_related("thread").prefetch_related("accounts"):
         lines = said.get(row.thread_id, [])
         try:
@@ -102,28 +106,32 @@ def _check() -> Iterator[int | checks.Finding]:
 
 
 def _applied(viewer: Viewer, _now: datetime) -> QuerySet[Association]:
-    return gate.visible(Association.objects.exclude(applied_at=None), viewer, "desk")
+    return gate.filter_visible(Association.objects.exclude(applied_at=None), viewer, "desk")
 
 
 def _unposted(viewer: Viewer, now: datetime) -> QuerySet[Association]:
     """Return the associations that still owe last year's account, due by the end of March by local custom."""
-    year = local_day(now).year
+    year = to_local_date(now).year
     posted = YearAccount.objects.filter(association=OuterRef("pk"), year=year - 1, whole=True)
     rows = Association.objects.filter(owing(year - 1), ~Exists(posted))
-    return gate.visible(rows, viewer, "desk").annotate(last_day=Value(date(year, 3, 31), DateField()))
+    return gate.filter_visible(rows, viewer, "desk").annotate(last_day=Value(date(year, 3, 31), DateField()))
 
 
 def _ringing(person: Person) -> QuerySet[Group]:
     """Return the associations whose public page shows this person's telephone number."""
     rows = Group.objects.exclude(association=None).exclude(phone="")
-    hers = phone.looked_up(person.phone)
-    same = [pk for pk, number in rows.values_list("pk", "phone") if phone.looked_up(number) == hers] if hers else []
+    hers = phone.parse_phone_search(person.phone)
+    same = (
+        [pk for pk, number in rows.values_list("pk", "phone") if phone.parse_phone_search(number) == hers]
+        if hers
+        else []
+    )
     return Group.objects.filter(pk__in=same).order_by("pk")
 
 
-def _lines(person: Person) -> Iterator[Row]:
+def _lines(person: Person) -> Iterator[PersonalDataRow]:
     for group in _ringing(person):
-        yield Row(None, _("想加入打哪个电话"), group.phone, group.title)
+        yield PersonalDataRow(None, _("想加入打哪个电话"), group.phone, group.title)
 
 
 def register() -> None:
@@ -131,7 +139,7 @@ def register() -> None:
     entry_text.register([THREAD], _tell)
     checks.register(checks.Check("社团", Association.objects.count, _check))
     task = partial(
-        owed.Kind,
+        owed.TaskType,
         text="group__name",
         key="thread__number",
     )
@@ -159,8 +167,8 @@ def register() -> None:
         "associations",
         gettext_lazy("社团"),
         lines=_lines,
-        fates=lambda person: [Fate(_ringing(person))],
-        erase=lambda person, _by, _now: Done(_ringing(person).update(phone="")),
+        fates=lambda person: [ErasureOutcome(_ringing(person))],
+        erase=lambda person, _by, _now: ErasureResult(_ringing(person).update(phone="")),
         covers=[],
         rank=37,
     )

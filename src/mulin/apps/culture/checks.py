@@ -14,7 +14,7 @@ from mulin.apps.culture.queries import lists
 from mulin.apps.culture.queries.activities import counted
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
-from mulin.core.records.writing import Line, told
+from mulin.core.records.writing import EntryData, group_entries_by_thread
 from mulin.engines import sample
 
 State = SignUp.State
@@ -29,7 +29,7 @@ class Said:
     places: tuple[int | None, int] = (None, 0)
 
 
-def fold(lines: list[Line]) -> Said:
+def fold(lines: list[EntryData]) -> Said:
     """Replay an activity's register entries in order and return the resulting state."""
     said = Said()
     for line in lines:
@@ -84,7 +84,9 @@ def _faults(row: Activity, said: Said, occasions: list[Occasion]) -> Iterator[st
 
 
 def _activities() -> Iterator[int | checks.Finding]:
-    folded = {thread: fold(lines) for thread, lines in told(Entry.objects.filter(thread__kind=THREAD))}
+    folded = {
+        thread: fold(lines) for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__kind=THREAD))
+    }
     dates: dict[int, list[Occasion]] = defaultdict(list)
     for one in Occasion.objects.select_related("room").annotate(named=counted(Presence.objects.all())):
         dates[one.activity_id].append(one)

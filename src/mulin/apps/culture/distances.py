@@ -10,25 +10,33 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.culture.models import Occasion, Presence, SignUp
 from mulin.core.people import taking_part
-from mulin.core.places.doors import doors
-from mulin.core.places.queries import community_path
-from mulin.core.places.walking import ground
+from mulin.core.places.doors import group_doors_by_building
+from mulin.core.places.queries import get_community_path
+from mulin.core.places.walking import load_walking_map
 from mulin.core.records import definitions
-from mulin.core.records.definitions import DOORS, PEOPLE, Case, Definition, Door, Shape, Span
+from mulin.core.records.definitions import (
+    DOORS,
+    PEOPLE,
+    Aggregation,
+    IndicatorDefinition,
+    IndicatorLink,
+    MonthRange,
+    Observation,
+)
 from mulin.engines import reach
 
 LIMIT_S, OLD = 600, 75
-WHAT_IS_ON = (Door(_("看最近有什么事"), "calendar", query="place={path}"),)
+WHAT_IS_ON = (IndicatorLink(_("看最近有什么事"), "calendar", query="place={path}"),)
 
 
-def _within_reach(span: Span) -> Counter[Case]:
+def _within_reach(span: MonthRange) -> Counter[Observation]:
     held = Occasion.objects.filter(
         **span.build_range_lookups("starts_at"), cancelled=False, came__gt=0, room__isnull=False
     )
     used = set(held.values_list("room__lon_e7", "room__lat_e7", "room__place_path"))
     rooms = np.array(sorted({(lon, lat) for lon, lat, _path in used if lon is not None}), np.int64)
-    unsure = tuple(community_path(path) for lon, _lat, path in used if lon is None)  # that room may be next door
-    known, near = ground(span.end, day=span.last), dict[str, int]()
+    unsure = tuple(get_community_path(path) for lon, _lat, path in used if lon is None)  # that room may be next door
+    known, near = load_walking_map(span.end, day=span.last), dict[str, int]()
     if known:
         reached = np.zeros(len(known.buildings), bool)
         if len(rooms):
@@ -41,16 +49,19 @@ def _within_reach(span: Span) -> Counter[Case]:
             if known.is_connected(path) and (reached[at] or not path.startswith(unsure))
         }
     return Counter(
-        {Case(path, near.get(path), silent=path not in near): len(some) for path, some in doors(span).items()}
+        {
+            Observation(path, near.get(path), silent=path not in near): len(some)
+            for path, some in group_doors_by_building(span).items()
+        }
     )
 
 
-def _came(span: Span) -> Iterable[int | None]:
+def _came(span: MonthRange) -> Iterable[int | None]:
     rows = Presence.objects.filter(**span.build_range_lookups("occasion__starts_at"), occasion__cancelled=False)
     return span.memoize("came", lambda: set(rows.values_list("person", flat=True)))
 
 
-def _places(span: Span) -> Iterator[Case]:
+def _places(span: MonthRange) -> Iterator[Observation]:
     rows = SignUp.objects.filter(
         **span.build_range_lookups("activity__closes_at"), occasion=None, activity__places__isnull=False
     )
@@ -60,7 +71,7 @@ def _places(span: Span) -> Iterator[Case]:
         # Who gave up after losing the draw did not get a place; who left otherwise no longer asked for one.
         # An offer is no place until it is taken, and a sign-up that is unchecked, declined or double is no request.
         silent = how in no_answer or (how == state.GONE and not lost)
-        yield Case(home or there, None if silent else int(how == state.IN), silent=silent)
+        yield Observation(home or there, None if silent else int(how == state.IN), silent=silent)
 
 
 def register() -> None:
@@ -68,7 +79,7 @@ def register() -> None:
     taking_part.register("culture", _came)
     came = _("看十二个月的点名，一个人来几次都算一位，算在她住的社区。只点了人头、没有记名字的不算。")
     definitions.register(
-        Definition(
+        IndicatorDefinition(
             key="nearby",
             heading="culture",
             lead=True,
@@ -83,7 +94,7 @@ def register() -> None:
             rows="buildings",
             doors=WHAT_IS_ON,
         ),
-        Definition(
+        IndicatorDefinition(
             key="came",
             heading="culture",
             title=_("来过活动的人"),
@@ -91,12 +102,12 @@ def register() -> None:
             of=PEOPLE,
             nobody=_("还没有登记居民。"),
             how=came,
-            count=lambda span: taking_part.residents(span, _came(span)),
+            count=lambda span: taking_part.count_residents_by_compound(span, _came(span)),
             caveat=True,
             months=12,
             doors=WHAT_IS_ON,
         ),
-        Definition(
+        IndicatorDefinition(
             key="came-old",
             heading="culture",
             title=_("来过活动的高龄老人"),
@@ -104,11 +115,11 @@ def register() -> None:
             of=PEOPLE,
             nobody=_("没有登记过了 75 岁的居民。"),
             how=came,
-            count=lambda span: taking_part.residents(span, _came(span), older_than=OLD),
+            count=lambda span: taking_part.count_residents_by_compound(span, _came(span), older_than=OLD),
             months=12,
             doors=WHAT_IS_ON,
         ),
-        Definition(
+        IndicatorDefinition(
             key="places",
             heading="culture",
             title=_("报了名、得到名额的人"),
@@ -122,7 +133,7 @@ def register() -> None:
             count=_places,
             version=2,  # the first counted an offer as a place
             caveat=True,
-            shape=Shape.SUMMED,
+            shape=Aggregation.SUMMED,
             doors=WHAT_IS_ON,
         ),
     )

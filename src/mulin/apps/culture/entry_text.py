@@ -6,7 +6,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.culture.actions.holding import THREAD
 from mulin.core.records import entry_text
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 
 TELL = {
     "activity_announced": _("公布了活动"),
@@ -25,7 +25,7 @@ TELL = {
 }
 
 
-def _tell(line: Line) -> tuple[str, str]:
+def _tell(line: EntryData) -> tuple[str, str]:
     """Return an entry's sentence and the hash, phrase or code with which the draw can be checked."""
     said = line.payload
     digest = said.get("list", "")

@@ -12,10 +12,16 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from mulin.core.ffmpeg import BARE, PATIENCE, READ, installed, run
+from mulin.core.ffmpeg import (
+    SAFE_INPUT_ARGS,
+    STRIP_METADATA_ARGS,
+    TIMEOUT_SECONDS,
+    is_ffmpeg_installed,
+    run_ffmpeg_tool,
+)
 from mulin.core.media_files import Broken
 
-__all__ = ["LONGEST", "PATIENCE", "SPAN", "Found", "installed", "join", "look", "picture", "sound"]
+__all__ = ["LONGEST", "SPAN", "TIMEOUT_SECONDS", "Found", "is_ffmpeg_installed", "join", "look", "picture", "sound"]
 
 SPAN = 60  # seconds of film in one step
 LONGEST = 6 * 3600
@@ -38,7 +44,9 @@ def look(source: Path) -> Found:
     Broken
         Nothing that can be played.
     """
-    said = json.loads(run("ffprobe", *READ, "-show_streams", "-show_format", "-of", "json", source))
+    said = json.loads(
+        run_ffmpeg_tool("ffprobe", *SAFE_INPUT_ARGS, "-show_streams", "-show_format", "-of", "json", source)
+    )
     kinds = {one.get("codec_type") for one in said["streams"] if not one["disposition"]["attached_pic"]}
     seconds = float(said["format"].get("duration", 0))
     if not kinds & {"video", "audio"} or seconds > LONGEST:
@@ -49,8 +57,8 @@ def look(source: Path) -> Found:
 def picture(source: Path, target: Path, span: int, *, last: bool) -> None:
     """Convert one segment of the video to at most 700 kbit/s; the last segment runs to the end."""
     length = () if last else ("-t", str(SPAN))
-    run(
-        "ffmpeg", "-y", "-threads", "1", *READ, "-ss", str(span * SPAN), "-i", source, *length, *BARE,
+    run_ffmpeg_tool(
+        "ffmpeg", "-y", "-threads", "1", *SAFE_INPUT_ARGS, "-ss", str(span * SPAN), "-i", source, *length, *STRIP_METADATA_ARGS,
         "-map", "0:V:0", "-vf", _SMALLER, "-c:v", "libx264", "-preset", "veryfast", "-crf", "28", "-maxrate", "700k",
         "-bufsize", "1400k", "-pix_fmt", "yuv420p", "-profile:v", "main", "-threads", "1", "-f", "mp4", target,
     )  # fmt: skip
@@ -58,8 +66,8 @@ def picture(source: Path, target: Path, span: int, *, last: bool) -> None:
 
 def sound(source: Path, target: Path) -> None:
     """Convert the audio to mono MP3 at a constant 64 kbit/s and 44.1 kHz, which the simplest players read."""
-    run(
-        "ffmpeg", "-y", *READ, "-i", source, "-map", "0:a:0", *BARE, "-ac", "1", "-ar", "44100", "-c:a", "libmp3lame",
+    run_ffmpeg_tool(
+        "ffmpeg", "-y", *SAFE_INPUT_ARGS, "-i", source, "-map", "0:a:0", *STRIP_METADATA_ARGS, "-ac", "1", "-ar", "44100", "-c:a", "libmp3lame",
         "-b:a", "64k", "-id3v2_version", "3", "-f", "mp3", target,
     )  # fmt: skip
 
@@ -67,7 +75,7 @@ def sound(source: Path, target: Path) -> None:
 def join(spans: Sequence[Path], source: Path, listing: Path, target: Path) -> None:
     """Join video segments and the source's audio into an MP4 that can play before it has fully loaded."""
     listing.write_text("".join(f"file {path.name}\n" for path in spans), encoding="utf-8")
-    run(
-        "ffmpeg", "-y", "-f", "concat", "-i", listing, *READ, "-i", source, "-map", "0:v", "-map", "1:a:0?", *BARE,
+    run_ffmpeg_tool(
+        "ffmpeg", "-y", "-f", "concat", "-i", listing, *SAFE_INPUT_ARGS, "-i", source, "-map", "0:v", "-map", "1:a:0?", *STRIP_METADATA_ARGS,
         "-c:v", "copy", "-c:a", "aac", "-ac", "1", "-b:a", "64k", "-movflags", "+faststart", "-f", "mp4", target,
     )  # fmt: skip

@@ -16,14 +16,14 @@ from django.conf import settings
 
 from mulin.apps.culture import films
 from mulin.core import storage
-from mulin.core.storage.filesystem import sync
+from mulin.core.storage.filesystem import fsync_path
 
 SOURCE = "source"
 
 
 def get_working_folder() -> Path:
     """Return the folder in which ffmpeg reads and writes on this machine."""
-    return films.folder() if storage.is_local() else Path(settings.HOME) / "tmp" / films.FOLDER
+    return films.folder() if storage.is_storage_local() else Path(settings.HOME) / "tmp" / films.FOLDER
 
 
 def get_path(upload: UUID, what: str = SOURCE) -> Path:
@@ -43,52 +43,52 @@ def count_free_bytes() -> int:
 
 def count_received(upload: UUID) -> int:
     """Return how many bytes of an upload have arrived."""
-    if storage.is_local():
-        return storage.get_size(_name(upload, SOURCE))
-    return int(storage.read(_name(upload, "received")) or 0)
+    if storage.is_storage_local():
+        return storage.get_file_size(_name(upload, SOURCE))
+    return int(storage.read_file(_name(upload, "received")) or 0)
 
 
 def append_chunks(upload: UUID, pieces: Iterable[bytes], *, offset: int, size: int) -> None:
     """Append data at `offset` unless the upload would exceed its size; the caller holds the lesson's lock."""
-    if storage.is_local():
+    if storage.is_storage_local():
         with get_path(upload).open("ab") as source:
             source.writelines(pieces)
             if source.tell() > size:
                 source.truncate(offset)
-        sync(get_path(upload))
+        fsync_path(get_path(upload))
         return
     with TemporaryFile() as file:
         file.writelines(pieces)
         file.flush()
         if (end := offset + file.tell()) <= size:
-            storage.save(_name(upload, f"from{offset}"), file)
-            storage.save(_name(upload, "received"), str(end).encode())
+            storage.save_file(_name(upload, f"from{offset}"), file)
+            storage.save_file(_name(upload, "received"), str(end).encode())
 
 
 def fetch_source(upload: UUID, size: int) -> Path:
     """Return the local path of a complete upload, assembling it from the object store if needed."""
     path = get_path(upload)
-    if not storage.is_local() and not (path.is_file() and path.stat().st_size == size):
+    if not storage.is_storage_local() and not (path.is_file() and path.stat().st_size == size):
         path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         with path.open("wb") as file:
             while file.tell() < size:
-                file.writelines(storage.read_chunks(_name(upload, f"from{file.tell()}")))
+                file.writelines(storage.read_file_chunks(_name(upload, f"from{file.tell()}")))
     return path
 
 
 def store_step_result(upload: UUID, what: str) -> None:
     """Store the output of a conversion step for whichever server runs the last step."""
-    if storage.is_local():
-        sync(get_path(upload, what))
+    if storage.is_storage_local():
+        fsync_path(get_path(upload, what))
         return
     with get_path(upload, what).open("rb") as file:
-        storage.save(_name(upload, what), file)
+        storage.save_file(_name(upload, what), file)
 
 
 def fetch_step_result(upload: UUID, what: str) -> Path:
     """Return the local path of an earlier conversion step's output, downloading it if needed."""
-    if not storage.is_local():
-        storage.download(_name(upload, what), get_path(upload, what))
+    if not storage.is_storage_local():
+        storage.copy_to_local_path(_name(upload, what), get_path(upload, what))
     return get_path(upload, what)
 
 
@@ -97,11 +97,11 @@ def discard_upload_files(upload: UUID) -> None:
     for path in get_working_folder().glob(f"{upload.hex}-*.part"):
         path.unlink(missing_ok=True)
     for file in storage.list_files(films.get_name(f"{upload.hex}-")):
-        storage.delete(file.name)
+        storage.delete_file(file.name)
 
 
 def clear_working_folder(waiting: Collection[str]) -> None:
     """Remove this server's copies of uploads that were finished or given up elsewhere."""
-    for path in () if storage.is_local() else get_working_folder().glob("*.part"):
+    for path in () if storage.is_storage_local() else get_working_folder().glob("*.part"):
         if path.name.partition("-")[0] not in waiting:
             path.unlink(missing_ok=True)

@@ -15,7 +15,7 @@ from pathlib import Path
 from django.conf import settings
 
 from mulin.core import storage
-from mulin.core.storage.filesystem import sync
+from mulin.core.storage.filesystem import fsync_path
 
 FOLDER, URL = "lessons", "/films/"
 NAME = re.compile(r"[0-9a-f]{64}\.mp[34](\.part)?")
@@ -33,7 +33,7 @@ def get_name(recording: str) -> str:
 
 def get_size(recording: str) -> int:
     """Return a recording's size in bytes, or 0 if it is missing."""
-    return storage.get_size(get_name(recording)) if recording else 0
+    return storage.get_file_size(get_name(recording)) if recording else 0
 
 
 def keep(path: Path, ending: str) -> str:
@@ -43,13 +43,13 @@ def keep(path: Path, ending: str) -> str:
     """
     with path.open("rb") as file:
         name = f"{hashlib.file_digest(file, 'sha256').hexdigest()}.{ending}"
-        if storage.is_local():
+        if storage.is_storage_local():
             with suppress(OSError):  # a disk without links gets a copy
-                sync(path)
+                fsync_path(path)
                 (folder() / name).hardlink_to(path)
-                sync(folder())
+                fsync_path(folder())
         if not get_size(name):
-            storage.save(get_name(name), file)
+            storage.save_file(get_name(name), file)
     return name
 
 
@@ -72,7 +72,7 @@ def offer(names: Collection[str]) -> None:
             # Copied under a temporary name and then renamed, so that a recording's URL never serves half a file.
             half = there / f"{name}.part"
             try:
-                storage.download(get_name(name), half)
+                storage.copy_to_local_path(get_name(name), half)
                 half.chmod(0o644)
                 half.replace(there / name)
             finally:
@@ -87,8 +87,8 @@ def remove_strays(files: Iterable[storage.StoredFile], known: Collection[str], b
     for file in files:
         with suppress(FileNotFoundError):
             stray = file.name.removeprefix(get_name("")).partition("-")[0] not in known
-            if stray and storage.get_backend().get_created_time(file.name) < before:
-                storage.delete(file.name)
+            if stray and storage.get_storage_backend().get_created_time(file.name) < before:
+                storage.delete_file(file.name)
 
 
 def offer_only(names: Collection[str]) -> None:

@@ -16,7 +16,7 @@ from mulin.apps.culture.rules import wording
 from mulin.core import group_posts
 from mulin.core.gate import Viewer
 from mulin.core.group_posts import GroupPost, shorten_text
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 from mulin.core.workbench import Link
 
@@ -35,7 +35,7 @@ def _list_dates(file: File) -> Iterator[tuple[str, str]]:
         if len(held) > 1 and len(hours) == len(rooms) == 1:  # said once, so that each date fits a line of the picture
             spans = [
                 _("每次 %(hours)s") % {"hours": hours.pop()},
-                *(wording.weekday(local_day(row.starts_at)) for row in shown),
+                *(wording.weekday(to_local_date(row.starts_at)) for row in shown),
             ]
         more = [_("后面还有 %(n)s 次") % {"n": len(held) - len(shown)}] if len(held) > len(shown) else []
         yield _("时间"), "\n".join(line.strip() for line in (*spans, *more))
@@ -105,7 +105,7 @@ def build_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
 def list_next_steps(thread: Thread, viewer: Viewer, now: datetime) -> Iterator[Link]:
     """Yield an organiser's links to print or post the wall notice and to return to the activity."""
     row = Activity.objects.select_related("thread", "leader", "parent__leader").get(thread=thread)
-    if not policies.runs(viewer, row, local_day(now)):
+    if not policies.runs(viewer, row, to_local_date(now)):
         return
     record = reverse("culture:keep", args=[row.number])
     if row.stage == Activity.Stage.DRAWN and not row.posted_on:

@@ -18,10 +18,10 @@ from mulin.core import events, gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people import merging, personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 from mulin.core.records import checks, entry_text, owed
 from mulin.core.records.models import Entry
-from mulin.core.records.writing import told
+from mulin.core.records.writing import group_entries_by_thread
 
 TIME = timedelta(days=3)  # to review or rework one; a local custom
 PUBLIC = Q(state=Lesson.State.PUBLISHED)
@@ -54,7 +54,10 @@ class LessonPolicy:
 
 def _check() -> Iterator[int | checks.Finding]:
     """Verify each lesson's state and published content against its last entry, without reading its files."""
-    last = {thread: lines[-1] for thread, lines in told(Entry.objects.filter(thread__kind=THREAD, verb__in=STEPS))}
+    last = {
+        thread: lines[-1]
+        for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__kind=THREAD, verb__in=STEPS))
+    }
     for row in Lesson.objects.select_related("thread").iterator(chunk_size=200):
         line = last.get(row.thread_id)
         if line is None or STEPS[line.verb][1] != row.state:
@@ -67,21 +70,21 @@ def _check() -> Iterator[int | checks.Finding]:
 def _handed_in(viewer: Viewer, _now: datetime) -> QuerySet[Lesson]:
     # Nobody may publish a lesson that she helped to write.
     rows = Lesson.objects.filter(state=Lesson.State.REVIEW).exclude(writers__contains=viewer.ref)
-    return gate.visible(rows, viewer, "desk")
+    return gate.filter_visible(rows, viewer, "desk")
 
 
 def _to_mend(viewer: Viewer, _now: datetime) -> QuerySet[Lesson]:
     rows = Lesson.objects.filter(state=Lesson.State.DRAFT, writers__contains=viewer.ref).exclude(note="", problem="")
-    return gate.visible(rows, viewer, "desk")
+    return gate.filter_visible(rows, viewer, "desk")
 
 
 def _showing(person: Person) -> QuerySet[Lesson]:
     return Lesson.objects.filter(shown=person)
 
 
-def _lines(person: Person) -> Iterator[Row]:
+def _lines(person: Person) -> Iterator[PersonalDataRow]:
     for row in _showing(person).select_related("thread").order_by("pk"):
-        yield Row(row.published_at, str(_("有您的录像或录音")), row.title, row.number)
+        yield PersonalDataRow(row.published_at, str(_("有您的录像或录音")), row.title, row.number)
 
 
 def register() -> None:
@@ -90,7 +93,7 @@ def register() -> None:
     entry_text.register([THREAD], lambda line: (str(TELL[line.verb]), ""))
     checks.register(checks.Check("空中课堂", Lesson.objects.count, _check))
     task = partial(
-        owed.Kind,
+        owed.TaskType,
         text="title",
         key="thread__number",
         day="thread__changed_at",
@@ -118,10 +121,10 @@ def register() -> None:
         "lessons",
         _("空中课堂"),
         lines=_lines,
-        fates=lambda person: [Fate(_showing(person))],
-        erase=lambda person, _by, now: Done(actions.take_back(_showing(person), now=now)),
+        fates=lambda person: [ErasureOutcome(_showing(person))],
+        erase=lambda person, _by, now: ErasureResult(actions.take_back(_showing(person), now=now)),
         covers=["culture.Lesson"],
         rank=36,
     )
-    merging.register("lessons", merging.Part(moves=("culture.Lesson_shown.person",)))
+    merging.register("lessons", merging.MergeRules(moves=("culture.Lesson_shown.person",)))
     events.subscribe(events.ConsentWithdrawn, actions.on_consent_withdrawn)

@@ -21,8 +21,15 @@ from mulin.core.groups import life_events as groups
 from mulin.core.groups.models import Group
 from mulin.core.notifications import personal
 from mulin.core.people import guests, life_events
-from mulin.core.people.life_events import Departing, Merged, Part, Undoing, ends, stays
-from mulin.core.people.merging import Merging
+from mulin.core.people.life_events import (
+    DepartureContext,
+    DepartureUndoContext,
+    LifeEventHandlers,
+    OnMerge,
+    build_ending_link,
+    build_unchanged_link,
+)
+from mulin.core.people.merging import MergeContext
 from mulin.core.people.models import Person
 
 State = SignUp.State
@@ -40,7 +47,7 @@ def _find_led(now: datetime) -> QuerySet[Activity]:
     return Activity.objects.filter(Exists(Occasion.objects.filter(family, cancelled=False, ends_at__gt=now)))
 
 
-def _end_sign_ups(work: Departing) -> None:
+def _end_sign_ups(work: DepartureContext) -> None:
     """Cancel a departing person's coming sign-ups and notify those affected.
 
     The person's own messages are kept on hold, and are pending again if the departure was a mistake.
@@ -69,7 +76,7 @@ def _end_sign_ups(work: Departing) -> None:
             places.catch_up(held)
 
 
-def _restore_sign_ups(work: Undoing) -> None:
+def _restore_sign_ups(work: DepartureUndoContext) -> None:
     for key, state, offered in work.notes:
         row = SignUp.objects.filter(pk=key, state=State.GONE).select_related("activity__thread", "occasion").first()
         if row is None or row.person is None:
@@ -84,11 +91,11 @@ def _restore_sign_ups(work: Undoing) -> None:
                 row.refresh_from_db()
                 _report_restored(work, held, row, state)
             else:
-                personal.withdraw([places.about(row)], now=work.now)
+                personal.withdraw_pending_notes([places.about(row)], now=work.now)
             date_notices.drop_unconcerned(held, [row.person])
 
 
-def _report_restored(work: Undoing, held: ActivityTransaction, row: SignUp, before: str) -> None:
+def _report_restored(work: DepartureUndoContext, held: ActivityTransaction, row: SignUp, before: str) -> None:
     """Tell the worker and the person if a restored sign-up differs from what it was before."""
     said, text = {"title": held.activity.title}, ""
     if row.state == State.GONE:
@@ -106,12 +113,12 @@ def _report_restored(work: Undoing, held: ActivityTransaction, row: SignUp, befo
     elif before == State.ENTERED and row.state in (State.IN, State.WAITING):
         text = "您有名额了。" if row.state == State.IN else "这次没有抽中。有人退出会通知您。"
     if row.state != State.OFFERED and (text or row.state == State.GONE):
-        personal.withdraw([places.about(row)], now=work.now)
+        personal.withdraw_pending_notes([places.about(row)], now=work.now)
     if text:
         held.notify_people([(row.person, places.about(row), text)])
 
 
-def _end_leading(work: Departing) -> None:
+def _end_leading(work: DepartureContext) -> None:
     for activity in _find_led(work.now).filter(leader=work.person).select_related("thread").order_by("pk"):
         work.update_rows(Activity.objects.filter(pk=activity.pk), leader=None)
         work.add_undo_note([activity.pk, work.person.pk])
@@ -132,7 +139,7 @@ def _end_leading(work: Departing) -> None:
         )
 
 
-def _restore_leading(work: Undoing) -> None:
+def _restore_leading(work: DepartureUndoContext) -> None:
     for key, leader in work.notes:
         activity = Activity.objects.select_related("leader").get(pk=key)
         if activity.leader and activity.leader_id != leader:
@@ -146,18 +153,18 @@ def _rank(row: SignUp) -> tuple[int, bool, int, int]:
     return BETTER.index(State(row.state)), row.rank is None, row.rank or 0, row.pk
 
 
-def keep_one_place(work: Merging) -> None:
+def keep_one_place(work: MergeContext) -> None:
     """Keep one sign-up per list for a merged person: the one in the better state, then with the better rank."""
     both = SignUp.objects.filter(person__in=(work.kept, work.other), state__in=ACTIVE)
     seen = set()
     for row in sorted(both, key=_rank):
         if (row.activity_id, row.occasion_id) in seen:
             work.update_rows(SignUp.objects.filter(pk=row.pk), state=State.GONE.value, lost=False)
-            personal.withdraw([places.about(row)], now=work.now)
+            personal.withdraw_pending_notes([places.about(row)], now=work.now)
         seen.add((row.activity_id, row.occasion_id))
 
 
-def offer_freed_places(work: Merging) -> None:
+def offer_freed_places(work: MergeContext) -> None:
     """Offer the places that a merge has freed to the next people on the waiting list."""
     coming = find_coming(work.now).filter(person=work.kept, activity__places__isnull=False)
     for number in sorted(set(coming.values_list("activity__thread__number", flat=True))):
@@ -165,7 +172,7 @@ def offer_freed_places(work: Merging) -> None:
             places.catch_up(held)
 
 
-def fit_parted(work: Merging) -> None:
+def fit_parted(work: MergeContext) -> None:
     """Fit both people's sign-ups back in after a merge is undone; the dropped one yields if its place is gone."""
     rows = list(find_coming(work.now).filter(person__in=(work.kept, work.other)).select_related("activity__thread"))
     firsts: dict[tuple[int, int | None], SignUp] = {}
@@ -178,7 +185,7 @@ def fit_parted(work: Merging) -> None:
             places.catch_up(held)
             before = row.state
             row.refresh_from_db()
-            _report_restored(Undoing(work.now, [], [], work.by, work.now, work.said), held, row, before)
+            _report_restored(DepartureUndoContext(work.now, [], [], work.by, work.now, work.said), held, row, before)
 
 
 def _preview(person: Person, now: datetime) -> Iterator[str]:
@@ -206,17 +213,17 @@ guests.register_activity_source("culture", _find_active_guests)
 guests.register_namesake_check("culture", list_unchecked_guests)
 life_events.register(
     "activities",
-    Part(
+    LifeEventHandlers(
         links=(
-            ends(
+            build_ending_link(
                 "culture.SignUp.person",
                 "her place is offered to the next, and her shifts are open again",
                 find_coming,
-                Merged.ONE,
+                OnMerge.ONE,
                 once=("activity", "occasion"),
             ),
-            stays("culture.Presence.person", "it says who was there", Merged.ONE),
-            stays("culture.Lesson_shown.person", "it was published with her consent"),
+            build_unchanged_link("culture.Presence.person", "it says who was there", OnMerge.ONE),
+            build_unchanged_link("culture.Lesson_shown.person", "it was published with her consent"),
         ),
         end=_end_sign_ups,
         undo=_restore_sign_ups,
@@ -226,8 +233,12 @@ life_events.register(
 )
 life_events.register(
     "leaders",
-    Part(
-        links=(ends("culture.Activity.leader", "those who signed up are told, and a successor is sought", _find_led),),
+    LifeEventHandlers(
+        links=(
+            build_ending_link(
+                "culture.Activity.leader", "those who signed up are told, and a successor is sought", _find_led
+            ),
+        ),
         end=_end_leading,
         undo=_restore_leading,
     ),

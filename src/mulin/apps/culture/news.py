@@ -16,17 +16,17 @@ from mulin.apps.culture.queries.activities import File
 from mulin.apps.culture.rules import kinds, wording
 from mulin.core import costs, news
 from mulin.core.records import money
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 AHEAD = timedelta(days=45)
 
 
-def _piece(row: Activity, key: str, title: str, text: list[str], weight: int) -> news.Piece:
-    return news.Piece(
+def _piece(row: Activity, key: str, title: str, text: list[str], weight: int) -> news.Story:
+    return news.Story(
         key=f"{key}:{row.number}",
         section=news.HELP,
         title=title,
-        text=tuple(news.sentence(part) for part in text if part),
+        text=tuple(news.ensure_full_stop(part) for part in text if part),
         weight=weight,
         place_path=row.place_path,
         number=row.number,
@@ -34,11 +34,11 @@ def _piece(row: Activity, key: str, title: str, text: list[str], weight: int) ->
     )
 
 
-def _held(file: File, span: news.Span) -> news.Piece:
+def _held(file: File, span: news.NewsPeriod) -> news.Story:
     row = file.row
     there = [slot for slot in file.slots if span.since < slot.row.starts_at <= span.until]
     held = [slot for slot in there if slot.row.came]
-    days = dict.fromkeys(news.day(local_day(slot.row.starts_at)) for slot in (held[0], held[-1]))
+    days = dict.fromkeys(news.format_chinese_date(to_local_date(slot.row.starts_at)) for slot in (held[0], held[-1]))
     came, times = sum(slot.row.came for slot in held), len(held)
     counted = f"来了{came}位" if times == 1 else f"办了{times}场，到场{came}人次"
     text = [f"{'到'.join(days)}，{row.group.name if row.group else row.place.name}的“{row.title}”{counted}"]
@@ -51,16 +51,20 @@ def _held(file: File, span: news.Span) -> news.Piece:
     if helped := sum(slot.helped for slot in held):
         minutes = sum(slot.helped * slot.row.minutes for slot in held)
         text.append(f"邻居来帮忙{helped}人次，一共{wording.length(minutes).replace(' ', '')}")
-    off = {(news.day(local_day(slot.row.starts_at)), slot.row.why): None for slot in there if slot.row.cancelled}
+    off = {
+        (news.format_chinese_date(to_local_date(slot.row.starts_at)), slot.row.why): None
+        for slot in there
+        if slot.row.cancelled
+    }
     text += [f"{day}的安排取消了：{why}" for day, why in off]
-    if whole and (went := money.totals(file.money).went):
-        text.append(f"一共花了{costs.figure(went)}元，每一笔都可以查")
+    if whole and (went := money.compute_money_totals(file.money).went):
+        text.append(f"一共花了{costs.format_hundredths(went)}元，每一笔都可以查")
     return _piece(
         row, "held", f"{row.title}：{counted}", [*text, row.outcome if whole else ""], 7 if row.traits.whole else 4
     )
 
 
-def _coming(file: File) -> news.Piece:
+def _coming(file: File) -> news.Story:
     row, first = file.row, next(slot.row for slot in file.slots if slot.open)
     text = [f"{spoken(first.starts_at)}，{first.where}", row.text]
     if row.closes_at and row.closes_at > file.now:
@@ -77,7 +81,7 @@ def _coming(file: File) -> news.Piece:
     return _piece(row, "coming", f"请您来：{row.title}", text, 5)
 
 
-def _pieces(span: news.Span) -> Iterator[news.Piece]:
+def _pieces(span: news.NewsPeriod) -> Iterator[news.Story]:
     near = Q(place_path__startswith=span.path) | Q(place_path=span.path.partition("/")[0] + "/")
     rows = Activity.objects.filter(near, parent=None).exclude(kind__in=kinds.having("regular"))
     rows = rows.select_related("thread", "place", "group").order_by("pk")

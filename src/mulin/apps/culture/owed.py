@@ -99,7 +99,7 @@ def _link_action(name: str) -> Callable[[str], str]:
 def register() -> None:
     of_one = {"verb": VERB, "text": "activity__title", "key": ONE, "place": "activity__place_path"}
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="culture.roll",
             title=_("录入点名册"),
             rows=_unrolled,
@@ -109,7 +109,7 @@ def register() -> None:
             covers=("culture.Occasion.ends_at",),
             **of_one,  # type: ignore[arg-type]
         ),
-        owed.Kind(
+        owed.TaskType(
             name="culture.hours",
             title=_("确认服务时长"),
             rows=_unconfirmed,
@@ -118,7 +118,7 @@ def register() -> None:
             due=lambda day: day + A_WEEK,
             **of_one,  # type: ignore[arg-type]
         ),
-        owed.Kind(
+        owed.TaskType(
             name="culture.helpers",
             title=_("招募帮手"),
             rows=lambda viewer, now: short_of_helpers(now).filter(_here(viewer), starts_at__lt=now + SOON),
@@ -126,7 +126,7 @@ def register() -> None:
             day="starts_at",
             **of_one,  # type: ignore[arg-type]
         ),
-        owed.Kind(
+        owed.TaskType(
             name="culture.offer",
             title=_("联系候补的人"),
             verb=VERB,
@@ -137,7 +137,7 @@ def register() -> None:
             place="activity__place_path",
             url=_link_party,
         ),
-        owed.Kind(
+        owed.TaskType(
             name="culture.check",
             title=_("核对扫码报名"),
             verb=VERB,
@@ -147,7 +147,7 @@ def register() -> None:
             key="thread__number",
             url=lambda number: reverse("culture:check_sign_ups", args=[number]),
         ),
-        owed.Kind(
+        owed.TaskType(
             name="culture.paste",
             title=_("群里有接龙就贴进来"),
             verb=VERB,
@@ -157,7 +157,7 @@ def register() -> None:
             key="thread__number",
             url=lambda number: reverse("culture:paste_sign_ups", args=[number]),
         ),
-        owed.Kind(
+        owed.TaskType(
             name="culture.post",
             title=_("张贴抽签结果"),
             verb=VERB,

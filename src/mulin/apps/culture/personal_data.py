@@ -19,14 +19,14 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.notifications import personal
 from mulin.core.people import dealings, merging, personal_data
-from mulin.core.people.dealings import Dealing
+from mulin.core.people.dealings import HistoryItem
 from mulin.core.people.models import Person, Proof
-from mulin.core.people.personal_data import Done, Fate, Row
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 
 
 def forget(sign_ups: QuerySet[SignUp], presences: QuerySet[Presence]) -> int:
     """Remove the personal data from sign-ups and attendance rows; return how many rows were changed."""
-    personal.forget([places.about(row) for row in sign_ups])
+    personal.delete_notifications_about([places.about(row) for row in sign_ups])
     gone = presences.update(person=None, name="", sign_up=None, confirmer="")
     sign_ups.filter(state=SignUp.State.PENDING).update(state=SignUp.State.GONE)
     typed = {"name": "", "door": "", "secret_mac": "", "unchecked": False}
@@ -37,35 +37,41 @@ def _certificates(person: Person) -> QuerySet[Proof]:
     return Proof.objects.filter(person=person, thread__isnull=False)
 
 
-def _lines(person: Person) -> Iterator[Row]:
+def _lines(person: Person) -> Iterator[PersonalDataRow]:
     for one in SignUp.objects.filter(person=person).select_related("activity__thread").order_by("pk"):
         text = f"{one.activity.title} {one.code} {one.get_state_display()} {one.door}".strip()
-        yield Row(one.signed_at, str(_("报名帮忙") if one.occasion_id else _("报名参加")), text, one.activity.number)
+        yield PersonalDataRow(
+            one.signed_at, str(_("报名帮忙") if one.occasion_id else _("报名参加")), text, one.activity.number
+        )
     for row in Presence.objects.filter(person=person).select_related("occasion__activity__thread").order_by("pk"):
-        yield Row(row.occasion.starts_at, str(_("到场")), row.occasion.activity.title, row.occasion.activity.number)
+        yield PersonalDataRow(
+            row.occasion.starts_at, str(_("到场")), row.occasion.activity.title, row.occasion.activity.number
+        )
     for led in Activity.objects.filter(leader=person).select_related("thread").order_by("pk"):
-        yield Row(led.thread.opened_at, str(_("老师或者带队的人")), led.title, led.number)
+        yield PersonalDataRow(led.thread.opened_at, str(_("老师或者带队的人")), led.title, led.number)
     for proof in _certificates(person).order_by("pk"):
-        yield Row(proof.issued_at, str(_("学习证明")), proof.number, proof.place_path)
+        yield PersonalDataRow(proof.issued_at, str(_("学习证明")), proof.number, proof.place_path)
 
 
-def _fates(person: Person) -> Iterator[Fate]:
-    yield Fate(SignUp.objects.filter(person=person))
-    yield Fate(Presence.objects.filter(person=person))
-    yield Fate(Activity.objects.filter(leader=person))
-    yield Fate(_certificates(person))
+def _fates(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(SignUp.objects.filter(person=person))
+    yield ErasureOutcome(Presence.objects.filter(person=person))
+    yield ErasureOutcome(Activity.objects.filter(leader=person))
+    yield ErasureOutcome(_certificates(person))
 
 
-def _erase(person: Person, _by: Viewer, now: datetime) -> Done:
+def _erase(person: Person, _by: Viewer, now: datetime) -> ErasureResult:
     signing.let_go(person, now=now)
     gone = forget(SignUp.objects.filter(person=person), Presence.objects.filter(person=person))
-    return Done(gone + Activity.objects.filter(leader=person).update(leader=None) + _certificates(person).delete()[0])
+    return ErasureResult(
+        gone + Activity.objects.filter(leader=person).update(leader=None) + _certificates(person).delete()[0]
+    )
 
 
-def _dealings(person: Person, viewer: Viewer, most: int) -> Iterator[Dealing]:
-    rows = gate.visible(SignUp.objects.filter(person=person), viewer, "list").select_related("activity__thread")
+def _dealings(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+    rows = gate.filter_visible(SignUp.objects.filter(person=person), viewer, "list").select_related("activity__thread")
     for row in rows.order_by("-signed_at", "-pk")[:most]:
-        yield Dealing(
+        yield HistoryItem(
             at=row.signed_at,
             what=_("报名帮忙") if row.occasion_id else _("报名参加"),
             text=f"{row.activity.title} · {row.code}",
@@ -87,6 +93,8 @@ def register() -> None:
     )
     moves = ("culture.Activity.leader", "culture.SignUp.person", "culture.Presence.person")
     names = ("culture.Occasion.recorder", "culture.Presence.confirmer")
-    part = merging.Part(moves=moves, names=names, settle=keep_one_place, joined=offer_freed_places, parted=fit_parted)
+    part = merging.MergeRules(
+        moves=moves, names=names, settle=keep_one_place, joined=offer_freed_places, parted=fit_parted
+    )
     merging.register("activities", part)
     dealings.register("activities", _dealings, dealings.Topic.ACTIVITIES)

@@ -15,7 +15,7 @@ from django.utils import timezone
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.queries import run_by
+from mulin.core.groups.queries import list_groups_managed_by
 
 VERB = "activity.run"
 
@@ -30,7 +30,7 @@ def run(viewer: Viewer, today: date) -> QuerySet[Activity]:
     if viewer.ref == SYSTEM.ref or not hers:  # an empty condition: the verb holds everywhere
         return Activity.objects.all()
     if viewer.person or viewer.groups:
-        groups = run_by(viewer, today)
+        groups = list_groups_managed_by(viewer, today)
         hers |= Q(group__in=groups) | Q(parent__group__in=groups)
     if viewer.person:
         hers |= Q(leader__uuid=viewer.person, leader__left_on=None)
@@ -48,7 +48,7 @@ def runs(viewer: Viewer, activity: Activity, today: date) -> bool:
     if any(one.leader and str(one.leader.uuid) == viewer.person and not one.leader.left_on for one in both):
         return True
     groups = [one.group_id for one in both if one.group_id]
-    return bool(groups) and run_by(viewer, today).filter(pk__in=groups).exists()
+    return bool(groups) and list_groups_managed_by(viewer, today).filter(pk__in=groups).exists()
 
 
 class PublicPolicy:

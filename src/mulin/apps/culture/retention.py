@@ -16,7 +16,9 @@ DAYS = 1826
 
 
 def _due(now: datetime, days: int) -> QuerySet[Activity]:
-    recent = Occasion.objects.filter(activity=OuterRef("pk"), ends_at__gte=retention.before(now, days))
+    recent = Occasion.objects.filter(
+        activity=OuterRef("pk"), ends_at__gte=retention.compute_retention_cutoff(now, days)
+    )
     listed = SignUp.objects.filter(activity=OuterRef("pk")).exclude(person=None, name="")
     present = Presence.objects.filter(occasion__activity=OuterRef("pk")).exclude(person=None, name="")
     return Activity.objects.filter(~Exists(recent)).filter(Exists(listed) | Exists(present)).order_by("pk")
@@ -31,5 +33,7 @@ def _remove(rows: Sequence[Activity], _now: datetime) -> int:
 def register() -> None:
     source = _("活动办完五年：没抽中的次数要往后带，学习证明要对得上。这是本地定的，没有法定期限")
     retention.register(
-        retention.Kept("culture.names", _("活动报名和点名册上的姓名，扫码报名写的门牌"), DAYS, source, _due, _remove)
+        retention.RetentionCategory(
+            "culture.names", _("活动报名和点名册上的姓名，扫码报名写的门牌"), DAYS, source, _due, _remove
+        )
     )

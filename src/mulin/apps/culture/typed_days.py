@@ -12,36 +12,40 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.culture.actions.associations import FILE
 from mulin.apps.culture.models import Association
 from mulin.core import gate
-from mulin.core.groups.queries import runs
+from mulin.core.groups.queries import may_manage_group
 from mulin.core.records.day_corrections import (
-    Source,
-    list_entry_days,
+    CorrectableDateSource,
+    list_entry_dates,
     register,
 )
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import Writer, lines_of
-from mulin.core.refusals import need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import RegisterWriter, load_thread_entries
+from mulin.core.refusals import require
 
 DAYS = {"association_filed": ("on", _("备案日期")), "association_registered": ("on", _("登记日期"))}
 
 
-def _follow(row: Association, _was: Mapping[str, Any], writer: Writer) -> None:
-    need(not runs(writer.by, row.group, local_day(writer.now)), _("您在这个社团里任职，请别的同事来办。"))
+def _follow(row: Association, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+    require(
+        not may_manage_group(writer.by, row.group, to_local_date(writer.now)), _("您在这个社团里任职，请别的同事来办。")
+    )
     days = {
         line.verb: date.fromisoformat(line.payload["on"])
         for line in writer.list_thread_entries(row.thread)
         if line.verb in DAYS
     }
     row.filed_on, row.registered_on = (days.get(verb) for verb in DAYS)
-    need(not (row.filed_on and row.registered_on and row.registered_on < row.filed_on), _("登记的日子不能比备案早。"))
+    require(
+        not (row.filed_on and row.registered_on and row.registered_on < row.filed_on), _("登记的日子不能比备案早。")
+    )
     row.save(update_fields=["filed_on", "registered_on"])
 
 
 register(
     Association,
-    Source(
-        may_correct=lambda row, by: gate.may(by, FILE, row),
-        list_days=lambda row: list_entry_days(lines_of(row.thread), DAYS),
+    CorrectableDateSource(
+        may_correct=lambda row, by: gate.has_permission(by, FILE, row),
+        list_days=lambda row: list_entry_dates(load_thread_entries(row.thread), DAYS),
         follow=_follow,
         thread=attrgetter("thread"),
     ),

@@ -11,9 +11,9 @@ from mulin.apps.deliberation.rules import resolution as resolution_rules
 from mulin.apps.deliberation.rules import room as room_rules
 from mulin.core.meetings.models import Meeting
 from mulin.core.records import checks
-from mulin.core.records.checks import Finding, compared
+from mulin.core.records.checks import Finding, report_thread_differences
 from mulin.core.records.models import Entry, Thread
-from mulin.core.records.writing import Line, told
+from mulin.core.records.writing import EntryData, group_entries_by_thread
 
 
 def _rooms() -> Iterator[int | Finding]:
@@ -23,17 +23,19 @@ def _rooms() -> Iterator[int | Finding]:
     series = {row.meeting_id: str(row.series.uuid) for row in SeriesStep.objects.select_related("series")}
     rows = projection.stored()
 
-    def wrong(meeting: Meeting, lines: list[Line]) -> Iterator[str]:
+    def wrong(meeting: Meeting, lines: list[EntryData]) -> Iterator[str]:
         _state, room = room_rules.fold(lines)
         yield from (f"会场和台账不一致：{what}" for what in projection.differences(meeting, room, rows))
         if series.get(meeting.pk, "") != room.series:
             yield "三会和台账不一致"
 
-    for thread, lines in told(Entry.objects.filter(thread__in=list(meetings))):
-        yield from compared(meetings[thread].thread.number, wrong(meetings[thread], lines), part="会场的")
+    for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__in=list(meetings))):
+        yield from report_thread_differences(
+            meetings[thread].thread.number, wrong(meetings[thread], lines), part="会场的"
+        )
 
 
-def _wrong_in_resolution(row: Resolution | None, lines: list[Line]) -> Iterator[str]:
+def _wrong_in_resolution(row: Resolution | None, lines: list[EntryData]) -> Iterator[str]:
     state = resolution_rules.fold(lines)
     if row is None or state is None:
         yield "台账里有这个决议，决议里却没有"
@@ -46,8 +48,8 @@ def _resolutions() -> Iterator[int | Finding]:
     rows = Resolution.objects.select_related("thread").prefetch_related("matters", "duties__owner", "objections__text")
     found = {row.thread_id: row for row in rows}
     numbers = dict(Thread.objects.filter(kind="resolution").values_list("pk", "number"))
-    for thread, lines in told(Entry.objects.filter(thread__kind="resolution")):
-        yield from compared(numbers[thread], _wrong_in_resolution(found.get(thread), lines))
+    for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__kind="resolution")):
+        yield from report_thread_differences(numbers[thread], _wrong_in_resolution(found.get(thread), lines))
 
 
 def register() -> None:

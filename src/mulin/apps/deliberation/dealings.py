@@ -11,14 +11,14 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Attendance
 from mulin.core.people import dealings
-from mulin.core.people.dealings import Dealing
+from mulin.core.people.dealings import HistoryItem
 from mulin.core.people.models import Person
 
 
-def _meetings(person: Person, viewer: Viewer, most: int) -> Iterator[Dealing]:
-    rows = gate.visible(Attendance.objects.filter(person=person), viewer, "list")
+def _meetings(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+    rows = gate.filter_visible(Attendance.objects.filter(person=person), viewer, "list")
     for seat in rows.select_related("meeting__thread").order_by("-came_at", "-pk")[:most]:
-        yield Dealing(
+        yield HistoryItem(
             at=seat.came_at,
             what=gettext_lazy("参加的会"),
             text=seat.meeting.title,

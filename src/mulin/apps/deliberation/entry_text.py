@@ -9,10 +9,10 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.core import costs
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.meetings import entry_text as meetings_entry_text
 from mulin.core.records import entry_text
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 
 Fact = dict[str, Any]
 
@@ -29,7 +29,7 @@ def _counted(fact: Fact) -> tuple[str, str]:
 
 
 def _put_off(fact: Fact) -> tuple[str, str]:
-    days = {name: short_day(date.fromisoformat(fact[name])) for name in ("was", "due")}
+    days = {name: format_short_date(date.fromisoformat(fact[name])) for name in ("was", "due")}
     return _("原定的 %(was)s 在决议生效以前，顺延到 %(due)s") % days, fact["what"]
 
 
@@ -52,8 +52,8 @@ _ROOM: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "count_corrected": lambda fact: (_("票数更正了：%(reason)s") % fact, " ".join(_counted(fact))),
     "motion_reopened": lambda _fact: (_("人数不够时的动议，重新来议"), ""),
     "options_listed": lambda fact: (
-        _("列出选项，一共 %(money)s") % {"money": costs.said(fact["money"])},
-        _("；").join(f"{name} {costs.said(cost)}" for name, cost in fact["options"]),
+        _("列出选项，一共 %(money)s") % {"money": costs.format_amount(fact["money"])},
+        _("；").join(f"{name} {costs.format_amount(cost)}" for name, cost in fact["options"]),
     ),
     "slips_typed": lambda _fact: (_("录了勾的单子"), ""),
     "slip_corrected": lambda fact: (_("第 %(slip)s 张单子更正了") % fact, ""),
@@ -88,10 +88,10 @@ _RESOLUTION: dict[str, Callable[[Fact], tuple[str, str]]] = {
 TELL = {**_ROOM, **_RESOLUTION}
 
 
-def tell(line: Line) -> tuple[str, str]:
+def tell(line: EntryData) -> tuple[str, str]:
     """Return the headline and text of a room or resolution entry, leaving the meeting's own entries to core."""
     told = TELL.get(line.verb)
-    return told(line.payload) if told else meetings_entry_text.tell(line)
+    return told(line.payload) if told else meetings_entry_text.describe_meeting_entry(line)
 
 
 def register() -> None:

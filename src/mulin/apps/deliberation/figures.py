@@ -9,24 +9,26 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.models import Resolution
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.queries import OVER
+from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.records import figures
-from mulin.core.records.days import end_of, midnight
-from mulin.core.records.figures import Figure
+from mulin.core.records.days import end_of_day, start_of_day
+from mulin.core.records.figures import QuotableFigure
 from mulin.core.records.models import Thread
 
 
 def _held(place: str, since: date, until: date) -> QuerySet[Thread]:
-    rows = Meeting.objects.filter(starts_at__gte=midnight(since), starts_at__lt=end_of(until), state__in=OVER)
+    rows = Meeting.objects.filter(
+        starts_at__gte=start_of_day(since), starts_at__lt=end_of_day(until), state__in=HELD_STATES
+    )
     return Thread.objects.filter(meeting__in=rows.filter(place_path__below=place))
 
 
 def _passed(place: str, since: date, until: date) -> QuerySet[Thread]:
-    rows = Resolution.objects.filter(passed_at__gte=midnight(since), passed_at__lt=end_of(until))
+    rows = Resolution.objects.filter(passed_at__gte=start_of_day(since), passed_at__lt=end_of_day(until))
     rows = rows.exclude(state=Resolution.State.REVOKED).filter(place_path__below=place)
     return Thread.objects.filter(resolution__in=rows)
 
 
 def register() -> None:
-    figures.register(Figure("meetings", _("开过的会"), lambda *asked: _held(*asked).count(), _held))
-    figures.register(Figure("resolutions", _("通过的决议"), lambda *asked: _passed(*asked).count(), _passed))
+    figures.register(QuotableFigure("meetings", _("开过的会"), lambda *asked: _held(*asked).count(), _held))
+    figures.register(QuotableFigure("resolutions", _("通过的决议"), lambda *asked: _passed(*asked).count(), _passed))

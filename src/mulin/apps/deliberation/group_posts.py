@@ -12,19 +12,19 @@ from mulin.apps.deliberation.paper.before import who_may_come
 from mulin.apps.deliberation.paper.frame import when
 from mulin.apps.deliberation.queries.meeting import record, shown
 from mulin.core import group_posts
-from mulin.core.gate import PASSER_BY
+from mulin.core.gate import ANONYMOUS
 from mulin.core.group_posts import GroupPost, shorten_text
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.meetings.models import Meeting
 from mulin.core.records.models import Thread
-from mulin.core.retelling import retold
+from mulin.core.retelling import translate_stored_text
 
 
 def build_meeting_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
     """Yield a chat group post: the invitation to an upcoming meeting, or else its state and votes."""
     meeting = Meeting.objects.select_related("thread", "place", "convenor").get(thread=thread)
-    page = shown(record(meeting), PASSER_BY, now=now)
-    topics = shorten_text("\n".join(retold(topic.item.title) for topic in page.topics))
+    page = shown(record(meeting), ANONYMOUS, now=now)
+    topics = shorten_text("\n".join(translate_stored_text(topic.item.title) for topic in page.topics))
     if meeting.state == Meeting.State.NOTICED and meeting.starts_at and meeting.starts_at > now:
         text = meeting.notice
         facts = [
@@ -46,7 +46,7 @@ def build_meeting_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
         ]
     yield GroupPost(
         kind=str(meeting.get_kind_display()),
-        title=retold(meeting.title),
+        title=translate_stored_text(meeting.title),
         text=shorten_text(text),
         facts=[(label, value) for label, value in facts if value],
         call=_("看详情"),
@@ -61,13 +61,13 @@ def build_resolution_posts(thread: Thread, _now: datetime) -> Iterator[GroupPost
         facts.append((_("原因"), shorten_text(row.revoked_why)))
     else:
         if row.state == Resolution.State.POSTED and row.posted_until:
-            facts.append((_("有异议"), _("请在 %(day)s 以前提出") % {"day": short_day(row.posted_until)}))
+            facts.append((_("有异议"), _("请在 %(day)s 以前提出") % {"day": format_short_date(row.posted_until)}))
         duties = row.duties.select_related("owner").order_by("due_on", "pk")
-        lines = [f"{short_day(duty.due_on)} {duty.owner.title}{_('：')}{duty.what}" for duty in duties]
+        lines = [f"{format_short_date(duty.due_on)} {duty.owner.title}{_('：')}{duty.what}" for duty in duties]
         facts.append((_("谁来办"), shorten_text("\n".join(lines))))
     yield GroupPost(
         kind=_("决议"),
-        title=retold(row.meeting.title),
+        title=translate_stored_text(row.meeting.title),
         text=shorten_text(row.text),
         facts=[(label, value) for label, value in facts if value],
         call=_("看详情"),

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from mulin.core.people import merging
-from mulin.core.people.merging import Part
+from mulin.core.people.merging import MergeRules
 
 
 def register() -> None:
-    merging.register("deliberation", Part(moves=("deliberation.ResolutionObjection.person",)))
+    merging.register("deliberation", MergeRules(moves=("deliberation.ResolutionObjection.person",)))

@@ -9,11 +9,20 @@ from django.utils.timezone import localtime
 
 from mulin.apps.deliberation.queries.meeting import Shown, Topic, record, shown
 from mulin.core import gate, news
-from mulin.core.gate import PASSER_BY
+from mulin.core.gate import ANONYMOUS
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.queries import OVER
-from mulin.core.news import TALKS, Piece, Span, day, few, moment, sentence, way
-from mulin.core.records.days import ZONE, local_day
+from mulin.core.meetings.queries import HELD_STATES
+from mulin.core.news import (
+    TALKS,
+    NewsPeriod,
+    Story,
+    choose_wording,
+    ensure_full_stop,
+    format_chinese_count,
+    format_chinese_date,
+    format_chinese_datetime,
+)
+from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.records.models import Attachment
 
 MOST, COMING = 24, 8
@@ -21,23 +30,25 @@ GISTS = 3  # of each side
 OPENS = 14  # characters in which somebody is named who says it
 
 
-def _meetings(span: Span) -> Iterator[Piece]:
-    rows = gate.visible(Meeting.objects.filter(place_path__below=span.path, state__in=OVER), PASSER_BY, "read")
+def _meetings(span: NewsPeriod) -> Iterator[Story]:
+    rows = gate.filter_visible(
+        Meeting.objects.filter(place_path__below=span.path, state__in=HELD_STATES), ANONYMOUS, "read"
+    )
     rows = rows.filter(starts_at__gt=span.since, starts_at__lte=span.until)
     for meeting in rows.select_related("thread", "place").order_by("-starts_at", "-pk")[:MOST]:
-        read = shown(record(meeting), PASSER_BY, now=span.until, alone=True)
+        read = shown(record(meeting), ANONYMOUS, now=span.until, alone=True)
         if read.total:
             yield _told(read)
 
 
-def _told(read: Shown) -> Piece:
+def _told(read: Shown) -> Story:
     meeting, number = read.meeting, read.meeting.thread.number
     assert meeting.starts_at is not None  # noqa: S101  it was held
-    on, kind = day(local_day(meeting.starts_at)), str(meeting.get_kind_display())
+    on, kind = format_chinese_date(to_local_date(meeting.starts_at)), str(meeting.get_kind_display())
     photos = Attachment.objects.filter(thread=meeting.thread, audience=Attachment.PUBLIC).exclude(caption="")
     photo = photos.order_by("-pk").values_list("uuid", flat=True).first()
     voted = any(topic.votes for topic in read.topics)
-    return Piece(
+    return Story(
         key=f"meeting:{number}",
         section=TALKS,
         title=meeting.title,
@@ -55,12 +66,12 @@ def _told(read: Shown) -> Piece:
 
 def _opening(read: Shown, on: str, kind: str) -> str:
     meeting, came = read.meeting, read.total
-    where, asked = meeting.room or meeting.place.name, sentence(meeting.notice)
+    where, asked = meeting.room or meeting.place.name, ensure_full_stop(meeting.notice)
     units = sum(power.came for power in read.powers)
-    beside = f"，有权办事的也来了{few(units)}家" if units else ""
+    beside = f"，有权办事的也来了{format_chinese_count(units)}家" if units else ""
     if not asked:
         return f"{on}，{where}开{kind}，到了{came}个人{beside}。"
-    return way(
+    return choose_wording(
         meeting.thread.number,
         f"请帖上写着：“{asked}”{on}，{where}来了{came}个人{beside}。",
         f"{on}的{kind}，地方是{where}，到了{came}个人{beside}。事先贴出来的话是：“{asked}”",
@@ -71,7 +82,7 @@ def _opening(read: Shown, on: str, kind: str) -> str:
 def _said(side: str, texts: list[str]) -> str:
     """Quote the gists of one side's speeches, naming the side where a gist does not name its speaker."""
     told, quoted = [], 0
-    for text in map(sentence, texts[:GISTS]):
+    for text in map(ensure_full_stop, texts[:GISTS]):
         if "说" in text[:OPENS] or "问" in text[:OPENS]:
             told.append(text)
         else:
@@ -85,10 +96,10 @@ def _topic(number: str, topic: Topic) -> Iterator[str]:
     if said:
         yield said
     for vote in topic.votes:
-        yield f"表决的是这一句：“{sentence(vote.text)}”{sentence(vote.words)}"
+        yield f"表决的是这一句：“{ensure_full_stop(vote.text)}”{ensure_full_stop(vote.words)}"
     if topic.became:
-        became = sentence(topic.became).removeprefix("定了：")
-        yield way(
+        became = ensure_full_stop(topic.became).removeprefix("定了：")
+        yield choose_wording(
             f"{number}{topic.order}",
             f"散会以前定下来：{became}",
             f"谈到最后，说定了：{became}",
@@ -96,21 +107,22 @@ def _topic(number: str, topic: Topic) -> Iterator[str]:
         )
     if topic.owed:
         owed = "；".join(
-            f"{one.duty.owner.name}，{day(one.duty.due_on)}以前，{one.duty.what.rstrip('。')}" for one in topic.owed
+            f"{one.duty.owner.name}，{format_chinese_date(one.duty.due_on)}以前，{one.duty.what.rstrip('。')}"
+            for one in topic.owed
         )
         yield f"谁去办，也写下来了：{owed}。"
 
 
-def _coming(span: Span) -> Iterator[Piece]:
+def _coming(span: NewsPeriod) -> Iterator[Story]:
     """Yield one story that announces the upcoming meetings, if there are any."""
     rows = Meeting.objects.filter(place_path__below=span.path, state=Meeting.State.NOTICED, starts_at__gt=span.until)
-    rows = gate.visible(rows, PASSER_BY, "read").select_related("place").order_by("starts_at", "pk")
+    rows = gate.filter_visible(rows, ANONYMOUS, "read").select_related("place").order_by("starts_at", "pk")
     lines = [
-        f"{moment(localtime(row.starts_at, ZONE))}，{row.room or row.place.name}：{sentence(row.title)}"
+        f"{format_chinese_datetime(localtime(row.starts_at, ZONE))}，{row.room or row.place.name}：{ensure_full_stop(row.title)}"
         for row in rows[:COMING]
     ]
     if lines:
-        yield Piece(
+        yield Story(
             key="coming",
             section=TALKS,
             title="下面几次，您也来" if len(lines) > 1 else "下一次，您也来",
@@ -121,7 +133,7 @@ def _coming(span: Span) -> Iterator[Piece]:
         )
 
 
-def pieces(span: Span) -> Iterator[Piece]:
+def pieces(span: NewsPeriod) -> Iterator[Story]:
     """Yield the stories on a period's meetings and, unless the period is past, on upcoming ones."""
     yield from _meetings(span)
     if not span.past:

@@ -28,10 +28,10 @@ from mulin.apps.deliberation.models import Duty, Motion, Opinion, Resolution, Re
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Invitation, Meeting
-from mulin.core.meetings.queries import OVER
+from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
-from mulin.core.records.owed import Kind
+from mulin.core.records.days import to_local_date
+from mulin.core.records.owed import TaskType
 
 KEEP, RECORD = "meeting.call", "voice.record"
 DAY, WEEK = timedelta(days=1), timedelta(days=7)
@@ -42,7 +42,7 @@ def _kept(model: type[Any], *conditions: Q | Exists) -> Callable[[Viewer, dateti
     """Return a task query for the rows that meet the conditions in places where the viewer runs meetings."""
 
     def rows(viewer: Viewer, _now: datetime) -> QuerySet[Any]:
-        return gate.visible(model.objects.filter(viewer.build_scope_filter(KEEP), *conditions), viewer, "list")
+        return gate.filter_visible(model.objects.filter(viewer.build_scope_filter(KEEP), *conditions), viewer, "list")
 
     return rows
 
@@ -57,20 +57,20 @@ def _in_a_week(day: date) -> date:
 
 def _invitations(viewer: Viewer, now: datetime) -> QuerySet[Invitation]:
     rows = Invitation.objects.filter(answer="", meeting__state=State.NOTICED, meeting__starts_at__gt=now)
-    return gate.visible(rows, viewer, "answer")
+    return gate.filter_visible(rows, viewer, "answer")
 
 
 def _duties(viewer: Viewer, _now: datetime) -> QuerySet[Duty]:
     """Return the open duties without a matter; a duty with a matter is tracked there as a commitment."""
     rows = Duty.objects.filter(number="", done_at=None, resolution__state=Stands.IN_FORCE)
-    return gate.visible(rows, viewer, "report")
+    return gate.filter_visible(rows, viewer, "report")
 
 
 def _accepted(viewer: Viewer, now: datetime) -> QuerySet[Invitation]:
     if not viewer.groups:
         return Invitation.objects.none()
     rows = Invitation.objects.filter(unit__uuid__in=viewer.groups, meeting__state=State.NOTICED)
-    return gate.visible(rows.filter(answer__in=["comes", "sends"], meeting__starts_at__gt=now), viewer, "answer")
+    return gate.filter_visible(rows.filter(answer__in=["comes", "sends"], meeting__starts_at__gt=now), viewer, "answer")
 
 
 def _announced(viewer: Viewer, _now: datetime) -> QuerySet[Duty]:
@@ -78,17 +78,17 @@ def _announced(viewer: Viewer, _now: datetime) -> QuerySet[Duty]:
     if not viewer.groups:
         return Duty.objects.none()
     rows = Duty.objects.filter(owner__uuid__in=viewer.groups, resolution__state=Stands.POSTED)
-    return gate.visible(rows, viewer, "list")
+    return gate.filter_visible(rows, viewer, "list")
 
 
 def _hanging(viewer: Viewer, now: datetime) -> QuerySet[Resolution]:
     rows = Resolution.objects.filter(
-        viewer.build_scope_filter(RECORD), state=Stands.POSTED, posted_until__gte=local_day(now)
+        viewer.build_scope_filter(RECORD), state=Stands.POSTED, posted_until__gte=to_local_date(now)
     )
-    return gate.visible(rows, viewer, "list")
+    return gate.filter_visible(rows, viewer, "list")
 
 
-def _of_meetings() -> list[Kind]:
+def _of_meetings() -> list[TaskType]:
     each: dict[str, Any] = {"verb": KEEP, "text": "title", "key": "thread__number"}
     each["pile_url"] = lambda: reverse("meetings:desk")
     keep = _page("meetings:keep")
@@ -97,7 +97,7 @@ def _of_meetings() -> list[Kind]:
     # The thread's due moment is the midnight after the last day.
     minutes_by = Coalesce(F("thread__due") - DAY, F("starts_at") + WEEK, output_field=DateTimeField())
     return [
-        Kind(
+        TaskType(
             "meetings.call",
             _("安排会议"),
             rows=_kept(Meeting, Q(state__in=[State.WANTED, State.INQUORATE])),
@@ -106,7 +106,7 @@ def _of_meetings() -> list[Kind]:
             url=_page("meetings:call"),
             **each,
         ),
-        Kind(
+        TaskType(
             "meetings.prepare",
             _("会前准备"),
             rows=_kept(Meeting, Q(state=State.NOTICED, prepare_by__isnull=False)),
@@ -115,7 +115,7 @@ def _of_meetings() -> list[Kind]:
             covers=("meetings.Meeting.prepare_by",),
             **each,
         ),
-        Kind(
+        TaskType(
             "meetings.hold",
             pgettext_lazy("button", "召开会议"),
             rows=_kept(Meeting, Q(state__in=[State.NOTICED, State.OPEN])),
@@ -125,7 +125,7 @@ def _of_meetings() -> list[Kind]:
             covers=("meetings.Meeting.starts_at",),
             **each,
         ),
-        Kind(
+        TaskType(
             "meetings.minutes",
             _("公布纪要"),
             rows=_kept(Meeting, Q(state=State.HELD), ~Q(procedure="")),
@@ -133,7 +133,7 @@ def _of_meetings() -> list[Kind]:
             url=_page("meetings:keep", "minutes"),
             **each,
         ),
-        Kind(
+        TaskType(
             "meetings.confirm",
             _("确认纪要"),
             rows=_kept(Meeting, Q(state=State.MINUTES)),
@@ -142,7 +142,7 @@ def _of_meetings() -> list[Kind]:
             url=_page("meetings:keep", "confirm"),
             **each,
         ),
-        Kind(
+        TaskType(
             "meetings.opinions",
             _("答复意见"),
             rows=_kept(Meeting, opinions),
@@ -151,16 +151,16 @@ def _of_meetings() -> list[Kind]:
             url=_page("deliberation:opinions"),
             **each,
         ),
-        Kind(
+        TaskType(
             "meetings.resolve",
             _("形成决议"),
-            rows=_kept(Meeting, Q(state__in=OVER), motions),
+            rows=_kept(Meeting, Q(state__in=HELD_STATES), motions),
             day="starts_at",
             due=_in_a_week,
             url=_page("meetings:keep", "resolve"),
             **each,
         ),
-        Kind(
+        TaskType(
             "meetings.invitation",
             _("答复会议邀请"),
             verb="",
@@ -172,7 +172,7 @@ def _of_meetings() -> list[Kind]:
             url=lambda key: reverse("deliberation:invitation", args=[UUID(key)]),
             place="meeting__place_path",
         ),
-        Kind(
+        TaskType(
             "meetings.attend",
             _("参加会议"),
             verb="",
@@ -187,13 +187,13 @@ def _of_meetings() -> list[Kind]:
     ]
 
 
-def _of_resolutions() -> list[Kind]:
+def _of_resolutions() -> list[TaskType]:
     desk = partial(_page, "deliberation:resolution_desk")
     each: dict[str, Any] = {"verb": KEEP, "text": "thread__title", "key": "thread__number"}
     each["pile_url"] = lambda: reverse("deliberation:resolutions_desk")
     waiting = ResolutionObjection.objects.filter(resolution=OuterRef("pk"), answer="")
     return [
-        Kind(
+        TaskType(
             "resolutions.post",
             _("公示决议"),
             url=desk(),
@@ -202,7 +202,7 @@ def _of_resolutions() -> list[Kind]:
             due=_in_a_week,
             **each,
         ),
-        Kind(
+        TaskType(
             "resolutions.slips",
             _("登记公示异议"),
             verb=RECORD,
@@ -212,7 +212,7 @@ def _of_resolutions() -> list[Kind]:
             key="thread__number",
             url=_page("deliberation:object"),
         ),
-        Kind(
+        TaskType(
             "resolutions.objections",
             _("答复异议"),
             url=desk("answer"),
@@ -221,7 +221,7 @@ def _of_resolutions() -> list[Kind]:
             covers=("deliberation.ResolutionObjection.due_on",),
             **each,
         ),
-        Kind(
+        TaskType(
             "resolutions.force",
             _("确认决议生效"),
             url=desk(),
@@ -230,7 +230,7 @@ def _of_resolutions() -> list[Kind]:
             covers=("deliberation.Resolution.posted_until",),
             **each,
         ),
-        Kind(
+        TaskType(
             "resolutions.announced",
             _("查看公示分工"),
             verb="",
@@ -241,7 +241,7 @@ def _of_resolutions() -> list[Kind]:
             url=_page("deliberation:resolution"),
             place="resolution__place_path",
         ),
-        Kind(
+        TaskType(
             "resolutions.duty",
             _("办结决议分工"),
             verb="",

@@ -19,9 +19,9 @@ from mulin.apps.deliberation.models import Appraisal, Motion, Opinion, Remark, R
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 from mulin.core.records.models import Sealed, Thread
-from mulin.core.records.sealed import shred_all
+from mulin.core.records.sealed import redact_sealed_texts
 
 
 def _of(model: type[Any], person: Person, **more: Any) -> Any:
@@ -40,42 +40,42 @@ def _objections(person: Person) -> QuerySet[ResolutionObjection]:
 
 def forget_objections(rows: list[ResolutionObjection], by: Viewer, now: datetime) -> int:
     """Erase the text and author of objections, keeping the public answers."""
-    shred_all([(row.resolution.thread, row.text) for row in rows], by=by, now=now)
+    redact_sealed_texts([(row.resolution.thread, row.text) for row in rows], by=by, now=now)
     return ResolutionObjection.objects.filter(pk__in=[row.pk for row in rows]).update(person=None, name="", phone="")
 
 
-def _lines(person: Person) -> Iterator[Row]:
+def _lines(person: Person) -> Iterator[PersonalDataRow]:
     for row in _objections(person):
-        yield Row(row.at, _("对决议的异议"), row.text.text, row.resolution.thread.number)
+        yield PersonalDataRow(row.at, _("对决议的异议"), row.text.text, row.resolution.thread.number)
     for speech in _of(Speech, person).select_related("gist"):
         number = speech.meeting.thread.number
         if speech.gist and speech.gist.text:
-            yield Row(speech.spoke_at, _("会上说的话"), speech.gist.text, number)
-        yield Row(speech.asked_at, _("会上发言"), str(speech.get_side_display()), number, _stays())
+            yield PersonalDataRow(speech.spoke_at, _("会上说的话"), speech.gist.text, number)
+        yield PersonalDataRow(speech.asked_at, _("会上发言"), str(speech.get_side_display()), number, _stays())
     for opinion in _of(Opinion, person).select_related("text"):
         number = opinion.meeting.thread.number
         if opinion.text.text:
-            yield Row(opinion.at, _("听证会上的意见"), opinion.text.text, number)
-        yield Row(opinion.at, _("提过意见"), str(opinion.get_side_display()), number, _stays())
+            yield PersonalDataRow(opinion.at, _("听证会上的意见"), opinion.text.text, number)
+        yield PersonalDataRow(opinion.at, _("提过意见"), str(opinion.get_side_display()), number, _stays())
     for motion in _of(Motion, person, mover__person=person):
-        yield Row(motion.moved_at, _("提的动议"), motion.text, motion.meeting.thread.number, _stays())
+        yield PersonalDataRow(motion.moved_at, _("提的动议"), motion.text, motion.meeting.thread.number, _stays())
     for motion in _of(Motion, person, seconder__person=person):
-        yield Row(motion.moved_at, _("附议的动议"), motion.text, motion.meeting.thread.number, _stays())
+        yield PersonalDataRow(motion.moved_at, _("附议的动议"), motion.text, motion.meeting.thread.number, _stays())
     for remark in _of(Remark, person):
-        yield Row(remark.at, _("会上记成民声的话"), remark.number, remark.meeting.thread.number, _stays())
+        yield PersonalDataRow(remark.at, _("会上记成民声的话"), remark.number, remark.meeting.thread.number, _stays())
     for one in _of(Appraisal, person):
         said = _("解决了") if one.solved else _("没有解决")
-        yield Row(one.at, _("会上的评议"), said, one.meeting.thread.number, _stays())
+        yield PersonalDataRow(one.at, _("会上的评议"), said, one.meeting.thread.number, _stays())
 
 
-def _fates(person: Person) -> Iterator[Fate]:
+def _fates(person: Person) -> Iterator[ErasureOutcome]:
     hers, stays = {"seat__person": person}, _stays()
-    yield Fate(_objections(person))
-    yield Fate(Speech.objects.filter(**hers).exclude(gist=None).exclude(gist__text=""))
-    yield Fate(Opinion.objects.filter(**hers).exclude(text__text=""))
+    yield ErasureOutcome(_objections(person))
+    yield ErasureOutcome(Speech.objects.filter(**hers).exclude(gist=None).exclude(gist__text=""))
+    yield ErasureOutcome(Opinion.objects.filter(**hers).exclude(text__text=""))
     for model in (Speech, Opinion, Remark, Appraisal):
-        yield Fate(model.objects.filter(**hers), stays)
-    yield Fate(Motion.objects.filter(Q(mover__person=person) | Q(seconder__person=person)), stays)
+        yield ErasureOutcome(model.objects.filter(**hers), stays)
+    yield ErasureOutcome(Motion.objects.filter(Q(mover__person=person) | Q(seconder__person=person)), stays)
 
 
 def texts(speeches: Iterable[Speech], opinions: Iterable[Opinion]) -> list[tuple[Thread, Sealed]]:
@@ -84,12 +84,12 @@ def texts(speeches: Iterable[Speech], opinions: Iterable[Opinion]) -> list[tuple
     return found + [(row.meeting.thread, row.text) for row in opinions]
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> Done:
+def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     before = list(_lines(person))
     speeches, opinions = _of(Speech, person).select_related("gist"), _of(Opinion, person).select_related("text")
-    gone = shred_all(texts(speeches, opinions), by=by, now=now)
+    gone = redact_sealed_texts(texts(speeches, opinions), by=by, now=now)
     gone += forget_objections(list(_objections(person)), by, now)
-    return Done(gone, tuple(personal_data.kept(row.stays for row in before)))
+    return ErasureResult(gone, tuple(personal_data.count_retention_reasons(row.stays for row in before)))
 
 
 def register() -> None:

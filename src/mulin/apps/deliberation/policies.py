@@ -55,10 +55,10 @@ class ObjectionPolicy:
 
 def register() -> None:
     for model in (Speech, Motion, Opinion):
-        gate.register(model, gate.Public("meeting.call", "meeting__place_path"))
+        gate.register(model, gate.PublicPolicy("meeting.call", "meeting__place_path"))
     # These rows say who; the public pages show counts.
-    gate.register(Appraisal, gate.Holders("meeting.call", "meeting__place_path"))
+    gate.register(Appraisal, gate.PermissionPolicy("meeting.call", "meeting__place_path"))
     for other in (Resolution, Series):
-        gate.register(other, gate.Public("meeting.call"))
+        gate.register(other, gate.PublicPolicy("meeting.call"))
     gate.register(Duty, DutyPolicy())
     gate.register(ResolutionObjection, ObjectionPolicy())

@@ -12,19 +12,21 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.deliberation.models import Opinion, ResolutionObjection, Speech
 from mulin.apps.deliberation.personal_data import forget_objections, texts
 from mulin.core.gate import SYSTEM
-from mulin.core.places.queries import in_villages
+from mulin.core.places.queries import build_village_filter
 from mulin.core.records import retention
 from mulin.core.records.provisions import VILLAGES_EXEMPT
-from mulin.core.records.retention import FOREVER, Kept, before
-from mulin.core.records.sealed import shred_all
+from mulin.core.records.retention import FOREVER, RetentionCategory, compute_retention_cutoff
+from mulin.core.records.sealed import redact_sealed_texts
 
 
 def _due(now: datetime, days: int) -> Sequence[Any]:
-    old = Q(meeting__starts_at__lt=before(now, days)) & ~in_villages("meeting__place_path")
+    old = Q(meeting__starts_at__lt=compute_retention_cutoff(now, days)) & ~build_village_filter("meeting__place_path")
     speeches = Speech.objects.filter(old, gist__isnull=False, gist__shredded_at=None)
     opinions = Opinion.objects.filter(old, text__shredded_at=None)
     objections = ResolutionObjection.objects.filter(
-        ~in_villages("resolution__place_path"), answered_at__lt=before(now, days), text__shredded_at=None
+        ~build_village_filter("resolution__place_path"),
+        answered_at__lt=compute_retention_cutoff(now, days),
+        text__shredded_at=None,
     )
     return [
         *objections.select_related("resolution__thread", "text").order_by("pk"),
@@ -37,13 +39,15 @@ def _remove(rows: Sequence[Any], now: datetime) -> int:
     speeches = [row for row in rows if isinstance(row, Speech)]
     opinions = [row for row in rows if isinstance(row, Opinion)]
     objections = [row for row in rows if isinstance(row, ResolutionObjection)]
-    return forget_objections(objections, SYSTEM, now) + shred_all(texts(speeches, opinions), by=SYSTEM, now=now)
+    return forget_objections(objections, SYSTEM, now) + redact_sealed_texts(
+        texts(speeches, opinions), by=SYSTEM, now=now
+    )
 
 
 def register() -> None:
     source = _("会议记录永久保存（村级档案管理办法附表）；城市社区的保管期限表还没有核对")
     retention.register(
-        Kept(
+        RetentionCategory(
             "deliberation.words",
             _("会上说的原话"),
             FOREVER,

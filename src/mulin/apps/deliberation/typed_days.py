@@ -16,29 +16,29 @@ from mulin.apps.deliberation.actions.resolutions import put_off_duties
 from mulin.apps.deliberation.models import Resolution
 from mulin.apps.deliberation.rules import counting, room
 from mulin.core import gate
-from mulin.core.meetings.actions.reckoning import posted_until
-from mulin.core.meetings.rules.validity import insist, why
+from mulin.core.meetings.actions.reckoning import compute_posting_period_end
+from mulin.core.meetings.rules.validity import list_action_violations, require_no_blocking_violations
 from mulin.core.records.day_corrections import (
-    Source,
-    TypedDay,
-    list_entry_days,
+    CorrectableDate,
+    CorrectableDateSource,
+    list_entry_dates,
     register,
 )
-from mulin.core.records.writing import Writer, lines_of
+from mulin.core.records.writing import RegisterWriter, load_thread_entries
 
 
-def _list_days(row: Resolution) -> Iterator[TypedDay]:
+def _list_days(row: Resolution) -> Iterator[CorrectableDate]:
     def derive(hung: datetime) -> dict[str, str]:
-        meeting, _room = room.fold(lines_of(row.meeting.thread))
+        meeting, _room = room.fold(load_thread_entries(row.meeting.thread))
         procedure = counting.procedure_of(meeting)
-        insist(why(procedure, meeting, "post_resolution", hung))
-        return {"until": posted_until(procedure, hung).isoformat()}
+        require_no_blocking_violations(list_action_violations(procedure, meeting, "post_resolution", hung))
+        return {"until": compute_posting_period_end(procedure, hung).isoformat()}
 
-    for day in list_entry_days(lines_of(row.thread), {"resolution_posted": ("posted_at", _("张贴时间"))}):
+    for day in list_entry_dates(load_thread_entries(row.thread), {"resolution_posted": ("posted_at", _("张贴时间"))}):
         yield replace(day, derive=derive)
 
 
-def _follow(row: Resolution, _was: Mapping[str, Any], writer: Writer) -> None:
+def _follow(row: Resolution, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     with resolution_transaction(row.thread.number, by=writer.by, now=writer.now) as held:
         if held.state.state == Resolution.State.POSTED and held.state.posted_until:
             put_off_duties(held, held.state.posted_until)
@@ -48,8 +48,8 @@ def _follow(row: Resolution, _was: Mapping[str, Any], writer: Writer) -> None:
 
 register(
     Resolution,
-    Source(
-        may_correct=lambda row, by: gate.may(by, "keep", row),
+    CorrectableDateSource(
+        may_correct=lambda row, by: gate.has_permission(by, "keep", row),
         list_days=_list_days,
         follow=_follow,
         note=_("公示期随之重新计算，更正会公开。"),

@@ -2,24 +2,29 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 
 register(
-    Entry(
+    MenuEntry(
         "diary:diary",
         pgettext_lazy("menu", "民情日记"),
-        Group.WORKBENCH,
+        MenuGroup.WORKBENCH,
         40,
         verbs=("voice.record",),
         tasks=("voice.diary_",),
     ),
-    Entry(
-        "diary:note", pgettext_lazy("menu", "随手记"), Group.TOP_BAR, 10, verbs=("voice.record",), icon="pencil-line"
+    MenuEntry(
+        "diary:note",
+        pgettext_lazy("menu", "随手记"),
+        MenuGroup.TOP_BAR,
+        10,
+        verbs=("voice.record",),
+        icon="pencil-line",
     ),
-    Entry(
+    MenuEntry(
         "diary:note",
         pgettext_lazy("bar", "随手记"),
-        Group.BOTTOM_BAR,
+        MenuGroup.BOTTOM_BAR,
         30,
         verbs=("voice.record",),
         icon="plus",

@@ -5,4 +5,4 @@ from mulin.core.people import merging
 
 def register() -> None:
     """Register the diary for merges; an entry tagged with both records keeps both tags."""
-    merging.register("diary", merging.Part(moves=("diary.DiaryEntry_people.person",)))
+    merging.register("diary", merging.MergeRules(moves=("diary.DiaryEntry_people.person",)))

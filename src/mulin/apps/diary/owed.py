@@ -12,16 +12,16 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.diary.models import DiaryEntry, DiaryThing, Way
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 
 def _watched(viewer: Viewer, now: datetime) -> QuerySet[DiaryThing]:
     own = DiaryThing.objects.filter(entry__author=viewer.ref)
-    return own.filter(way=Way.WATCHED, done_at=None, due_on__lte=local_day(now))
+    return own.filter(way=Way.WATCHED, done_at=None, due_on__lte=to_local_date(now))
 
 
 def _to_follow(viewer: Viewer, now: datetime) -> QuerySet[DiaryEntry]:
-    return DiaryEntry.objects.filter(author=viewer.ref, followed_at=None, follow_on__lte=local_day(now))
+    return DiaryEntry.objects.filter(author=viewer.ref, followed_at=None, follow_on__lte=to_local_date(now))
 
 
 def _diary(key: str) -> str:
@@ -31,7 +31,7 @@ def _diary(key: str) -> str:
 def register() -> None:
     """Register the diary's task types; they show no diary text, as others may see the task list."""
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="voice.diary_watched",
             title=_("督办日记事项"),
             verb="voice.record",
@@ -46,7 +46,7 @@ def register() -> None:
             place="entry__place__path",
             covers=("diary.DiaryThing.due_on",),
         ),
-        owed.Kind(
+        owed.TaskType(
             name="voice.diary_follow",
             title=_("跟进日记事项"),
             verb="voice.record",

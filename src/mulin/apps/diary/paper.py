@@ -12,12 +12,12 @@ from django.utils.translation import gettext_noop
 from mulin.apps.diary.models import DiaryEntry, DiaryThing, Way
 from mulin.apps.diary.personal_data import STRUCK
 from mulin.core.exports import Disclosure
-from mulin.core.language import in_english, short_day
-from mulin.core.pdf_response import as_pdf
+from mulin.core.language import format_short_date, is_english_active
+from mulin.core.pdf_response import render_pdf_response
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
-from mulin.core.places.queries import communities, community_path, duty_phone, street
-from mulin.core.records.days import ZONE, local_day
+from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path, list_communities
+from mulin.core.records.days import ZONE, to_local_date
 from mulin.engines import typeset
 from mulin.engines.typeset.dates import english_day, full_day
 
@@ -26,11 +26,11 @@ def volume_pdf(
     rows: Sequence[DiaryEntry], *, writer: str, year: int, part: int, until: datetime | None
 ) -> HttpResponse:
     """Render a year's diary entries, or one part of them, as a book."""
-    first, last = local_day(rows[0].heard_at), local_day(rows[-1].heard_at)
-    said = {"from": short_day(first), "to": short_day(last), "count": len(rows)}
+    first, last = to_local_date(rows[0].heard_at), to_local_date(rows[-1].heard_at)
+    said = {"from": format_short_date(first), "to": format_short_date(last), "count": len(rows)}
     about = [_("%(from)s至%(to)s，共 %(count)s 条") % said]
     if until:
-        about.append(_("交接给同事看的，写到 %(day)s为止") % {"day": short_day(local_day(until))})
+        about.append(_("交接给同事看的，写到 %(day)s为止") % {"day": format_short_date(to_local_date(until))})
     community, phone = _whose(rows[-1])
     period = _("%(year)s年") % {"year": year}
     piece = typeset.Volume(
@@ -42,11 +42,13 @@ def volume_pdf(
         notes=[_noted(row) for row in rows],
         about=about,
         found=_("这是一本私人的工作笔记。捡到了请不要翻看，打个电话，我们来取。"),
-        english=in_english(),
+        english=is_english_active(),
     )
     people = [person.uuid for row in rows for person in row.people.all()]
     discloses = Disclosure(people, "diary", gettext_noop("民情日记装订本"))
-    return as_pdf("volume", piece, file=f"diary-{year}", place_path=rows[-1].place.path, discloses=discloses)
+    return render_pdf_response(
+        "volume", piece, file=f"diary-{year}", place_path=rows[-1].place.path, discloses=discloses
+    )
 
 
 def copy_pdf(person: Person, rows: Sequence[DiaryEntry], *, writer: str, today: date) -> HttpResponse:
@@ -70,10 +72,12 @@ def copy_pdf(person: Person, rows: Sequence[DiaryEntry], *, writer: str, today: 
         phone=phone,
         printed=today,
         points=20,
-        english=in_english(),
+        english=is_english_active(),
     )
     discloses = Disclosure([person.uuid], "diary", gettext_noop("把日记抄给本人"))
-    return as_pdf("large_print", piece, file="diary-copy", place_path=rows[-1].place.path, discloses=discloses)
+    return render_pdf_response(
+        "large_print", piece, file="diary-copy", place_path=rows[-1].place.path, discloses=discloses
+    )
 
 
 def without(text: str, names: Iterable[str]) -> str:
@@ -88,7 +92,7 @@ def without(text: str, names: Iterable[str]) -> str:
 
 
 def _day(day: date) -> str:
-    return english_day(day) if in_english() else full_day(day)
+    return english_day(day) if is_english_active() else full_day(day)
 
 
 def _noted(row: DiaryEntry) -> typeset.Noted:
@@ -96,7 +100,9 @@ def _noted(row: DiaryEntry) -> typeset.Noted:
     who = _("、").join(person.name for person in row.people.all())
     margin = [who, *map(_way, row.things.all()), *(one.voice.thread.number for one in row.drawn.all())]
     if row.follow_on:
-        margin.append(_("回头看过了") if row.followed_at else _("%(day)s回头看") % {"day": short_day(row.follow_on)})
+        margin.append(
+            _("回头看过了") if row.followed_at else _("%(day)s回头看") % {"day": format_short_date(row.follow_on)}
+        )
     return typeset.Noted(
         day=heard.date(),
         time=f"{heard:%H:%M}",
@@ -114,13 +120,13 @@ def _place(row: DiaryEntry) -> str:
 
 
 def _added(at: datetime) -> str:
-    return _("补记 %(day)s") % {"day": short_day(local_day(at))}
+    return _("补记 %(day)s") % {"day": format_short_date(to_local_date(at))}
 
 
 def _way(thing: DiaryThing) -> str:
     told = [thing.get_way_display(), thing.what, thing.whom]
     if thing.due_on:
-        told.append(_("%(day)s前") % {"day": short_day(thing.due_on)})
+        told.append(_("%(day)s前") % {"day": format_short_date(thing.due_on)})
     if thing.way == Way.WATCHED and thing.done_at:
         told.append(_("办好了"))
     return " ".join(part for part in told if part)
@@ -128,6 +134,6 @@ def _way(thing: DiaryThing) -> str:
 
 def _whose(row: DiaryEntry) -> tuple[str, str]:
     """Return the name and the duty phone of a diary entry's community."""
-    whole = street()
-    place = communities().filter(path=community_path(row.place.path)).first() or whole
-    return place.title if place else "", duty_phone(place, whole)
+    whole = find_subdistrict()
+    place = list_communities().filter(path=get_community_path(row.place.path)).first() or whole
+    return place.title if place else "", choose_duty_phone(place, whole)

@@ -16,14 +16,14 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.diary.models import DiaryEntry, DiaryRecording
 from mulin.apps.diary.search import DIARY
-from mulin.core.access.naming import names
+from mulin.core.access.naming import get_public_actor_names
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
-from mulin.core.people.queries import same_name
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.queries import list_residents_by_name
 from mulin.core.places.models import Place
-from mulin.core.places.queries import community_path
+from mulin.core.places.queries import get_community_path
 from mulin.core.records import search
 
 STRUCK = "某人"
@@ -32,32 +32,32 @@ STRUCK = "某人"
 def mentions(person: Person) -> QuerySet[DiaryEntry]:
     """Return the entries that tag a person, or name the person in the community if the name is unique there."""
     about = Q(people=person)
-    within = community_path(person.place_path)
-    if len(person.name) > 1 and not same_name(person.name, within).exclude(pk=person.pk).exists():
+    within = get_community_path(person.place_path)
+    if len(person.name) > 1 and not list_residents_by_name(person.name, within).exclude(pk=person.pk).exists():
         written = Q(text__contains=person.name) | Q(additions__text__contains=person.name)
         written |= Q(things__what__contains=person.name) | Q(things__whom__contains=person.name)
         about |= written & Q(place__path__startswith=within)
     return DiaryEntry.objects.filter(pk__in=DiaryEntry.objects.filter(about).values("pk")).order_by("heard_at", "pk")
 
 
-def _lines(person: Person) -> Iterator[Row]:
+def _lines(person: Person) -> Iterator[PersonalDataRow]:
     rows = list(mentions(person))
-    writers = names({row.author for row in rows})
+    writers = get_public_actor_names({row.author for row in rows})
     for row in rows:
         said = _("写的人：%(name)s。原话请写的人抄给您。") % {"name": writers.get(row.author, _("已经离开的社工"))}
-        yield Row(row.heard_at, _("社工的民情日记里提到"), said, _("民情日记"))
+        yield PersonalDataRow(row.heard_at, _("社工的民情日记里提到"), said, _("民情日记"))
 
 
-def _fates(person: Person) -> Iterator[Fate]:
-    yield Fate(mentions(person))
+def _fates(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(mentions(person))
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> Done:  # noqa: ARG001
+def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
     rows = list(mentions(person).select_related("place"))
     for row in rows:
         strike(row, person)
-    search.refresh(DIARY, [row.pk for row in rows])
-    return Done(len(rows))
+    search.refresh_search_index(DIARY, [row.pk for row in rows])
+    return ErasureResult(len(rows))
 
 
 def strike(row: DiaryEntry, person: Person) -> None:
@@ -69,7 +69,7 @@ def strike(row: DiaryEntry, person: Person) -> None:
     row.text = row.text.replace(person.name, STRUCK) or STRUCK  # a note of photos alone had no words
     if row.place_id == person.place_id:
         row.text = (row.text.replace(row.door, "") if row.door else row.text).strip() or STRUCK
-        row.door, row.place = "", Place.objects.get(path=community_path(row.place.path))
+        row.door, row.place = "", Place.objects.get(path=get_community_path(row.place.path))
     row.save(update_fields=["household", "text", "door", "place"])
     for more in row.additions.filter(text__contains=person.name):
         more.text = more.text.replace(person.name, STRUCK)

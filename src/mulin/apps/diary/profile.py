@@ -14,7 +14,7 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people import dealings, profile
 from mulin.core.people.cells import build_visit_link
-from mulin.core.people.dealings import Dealing, Topic
+from mulin.core.people.dealings import HistoryItem, Topic
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
 
@@ -22,17 +22,17 @@ VERB = "voice.record"
 
 
 def _select_own(viewer: Viewer) -> QuerySet[DiaryEntry]:
-    return gate.visible(DiaryEntry.objects.filter(author=viewer.ref), viewer, "list")
+    return gate.filter_visible(DiaryEntry.objects.filter(author=viewer.ref), viewer, "list")
 
 
-def _list_entries(person: Person, viewer: Viewer, most: int) -> Iterator[Dealing]:
+def _list_entries(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
     """Yield the viewer's diary entries that tag a resident or were written at the resident's door."""
     about = Q(pk__in=DiaryEntry.objects.filter(people=person).values("pk"))
     if person.left_on is None:
         about |= Q(place=person.place_id, place__kind=Kind.DOOR)
     for entry in _select_own(viewer).filter(about).order_by("-heard_at", "-pk")[:most]:
         url = reverse("diary:entry", args=[entry.uuid])
-        yield Dealing(entry.heard_at, _("民情日记"), entry.text, url=url, icon="lock", private=True)
+        yield HistoryItem(entry.heard_at, _("民情日记"), entry.text, url=url, icon="lock", private=True)
 
 
 def _find_last_visits(people: Sequence[Person], viewer: Viewer, _now: datetime) -> list[tuple[int, datetime]]:
@@ -47,14 +47,14 @@ def _match_visited(viewer: Viewer, since: datetime | None) -> Q:
     return Q(place__in=(rows.filter(heard_at__gte=since) if since else rows).values("place"), left_on=None)
 
 
-def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.Profile:
+def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
     if person.left_on or not viewer.can(VERB, person.place_path):
-        return profile.Profile()
-    return profile.Profile(buttons=[build_visit_link(person.place)])
+        return profile.ProfileSection()
+    return profile.ProfileSection(buttons=[build_visit_link(person.place)])
 
 
 def register() -> None:
     """Register the diary's part of a resident's history, profile and last visit."""
     dealings.register("diary", _list_entries, Topic.VISITS)
     profile.register("diary", _build_profile)
-    profile.register_visits("diary", _find_last_visits, verb=VERB, since=_match_visited)
+    profile.register_visit_source("diary", _find_last_visits, verb=VERB, since=_match_visited)

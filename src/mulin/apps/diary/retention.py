@@ -11,21 +11,23 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.diary.models import DiaryEntry
 from mulin.apps.diary.search import DIARY
 from mulin.core.records import retention, search
-from mulin.core.records.retention import Kept, before
+from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
 TEN_YEARS = 3653
 
 
 def _old(now: datetime, days: int) -> QuerySet[DiaryEntry]:
-    return DiaryEntry.objects.filter(heard_at__lt=before(now, days)).order_by("pk")
+    return DiaryEntry.objects.filter(heard_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
 def _remove(rows: Sequence[DiaryEntry], now: datetime) -> int:  # noqa: ARG001
-    search.forget(DIARY, [row.pk for row in rows])
+    search.remove_from_search_index(DIARY, [row.pk for row in rows])
     DiaryEntry.objects.filter(pk__in=[row.pk for row in rows]).delete()
     return len(rows)
 
 
 def register() -> None:
     ground = gettext_lazy("两届居委会的任期；本地定的（个人信息保护法第十九条要求尽量短）")
-    retention.register(Kept("voice.diary", gettext_lazy("社工的民情日记"), TEN_YEARS, ground, _old, _remove))
+    retention.register(
+        RetentionCategory("voice.diary", gettext_lazy("社工的民情日记"), TEN_YEARS, ground, _old, _remove)
+    )

@@ -8,7 +8,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.diary.models import DiaryAddition, DiaryEntry, DiaryThing
 from mulin.core.records import search
-from mulin.core.records.search import Kind, Text
+from mulin.core.records.search import SearchKind, SearchText
 
 DIARY = "diary"
 
@@ -18,7 +18,7 @@ def marks_of(author: str) -> list[str]:
     return [author]
 
 
-def _texts(keys: Sequence[int] | None) -> Iterator[Text]:
+def _texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
     rows, added = DiaryEntry.objects.order_by("pk"), DiaryAddition.objects.order_by("pk")
     things = DiaryThing.objects.order_by("pk")
     if keys is not None:
@@ -29,9 +29,9 @@ def _texts(keys: Sequence[int] | None) -> Iterator[Text]:
     for entry, what, whom in things.values_list("entry_id", "what", "whom"):
         later.setdefault(entry, []).extend(part for part in (what, whom) if part)
     for pk, author, text, door in rows.values_list("pk", "author", "text", "door").iterator(chunk_size=2000):
-        yield Text(pk, "\n".join(part for part in (door, text, *later.get(pk, ())) if part), marks_of(author))
+        yield SearchText(pk, "\n".join(part for part in (door, text, *later.get(pk, ())) if part), marks_of(author))
 
 
 def register() -> None:
     columns = ("door", "text", "additions__text", "things__what", "things__whom")
-    search.register(Kind(DIARY, gettext_lazy("民情日记"), DiaryEntry.objects.count, _texts, columns))
+    search.register(SearchKind(DIARY, gettext_lazy("民情日记"), DiaryEntry.objects.count, _texts, columns))

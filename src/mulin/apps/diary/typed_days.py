@@ -11,14 +11,14 @@ from mulin.apps.diary import rules
 from mulin.apps.diary.models import DiaryEntry
 from mulin.core import gate
 from mulin.core.records.day_corrections import (
-    Source,
-    TypedDay,
+    CorrectableDate,
+    CorrectableDateSource,
     register,
 )
-from mulin.core.records.writing import Writer
+from mulin.core.records.writing import RegisterWriter
 
 
-def _follow(entry: DiaryEntry, _was: Mapping[str, Any], _writer: Writer) -> None:
+def _follow(entry: DiaryEntry, _was: Mapping[str, Any], _writer: RegisterWriter) -> None:
     # Compared with the entry's arrival, not with now: nothing is heard after it was written down.
     rules.check_heard(entry.heard_at, entry.received_at)
     entry.save(update_fields=["heard_at"])
@@ -26,9 +26,9 @@ def _follow(entry: DiaryEntry, _was: Mapping[str, Any], _writer: Writer) -> None
 
 register(
     DiaryEntry,
-    Source(
-        may_correct=lambda entry, by: gate.may(by, "own", entry),
-        list_days=lambda entry: [TypedDay("heard_at", _("时间"), entry.heard_at, typed_at=entry.written_at)],
+    CorrectableDateSource(
+        may_correct=lambda entry, by: gate.has_permission(by, "own", entry),
+        list_days=lambda entry: [CorrectableDate("heard_at", _("时间"), entry.heard_at, typed_at=entry.written_at)],
         follow=_follow,
         note=_("这一条在日记里排到更正后的那一天。"),
     ),

@@ -13,12 +13,12 @@ from mulin.apps.election.actions.date_notices import list_concerned, list_unregi
 from mulin.apps.election.models import Election
 from mulin.apps.election.policies import VERB
 from mulin.core.notifications import watching
-from mulin.core.notifications.kinds import Wording
-from mulin.core.notifications.short_forms import Short
+from mulin.core.notifications.kinds import MessageWording
+from mulin.core.notifications.short_forms import ShortMessage
 from mulin.core.notifications.watching import Arrangement, Cause, Obstacle
 from mulin.core.places.models import Facility
-from mulin.core.places.open_days import HoursHistory, is_closed
-from mulin.core.records.days import local_day
+from mulin.core.places.open_days import HoursHistory, is_permanently_closed
+from mulin.core.records.days import to_local_date
 
 OPENING = timedelta(minutes=1)  # nobody records when the voting will end
 
@@ -26,7 +26,7 @@ OPENING = timedelta(minutes=1)  # nobody records when the voting will end
 def _find_room(row: Election, facilities: Sequence[Facility]) -> Facility | None:
     """The facility of that name in its community; of several, one that is open on the day."""
     found = [one for one in facilities if one.name == row.room and one.place_path.startswith(row.place.path)]
-    return min(found, key=lambda one: (is_closed(one, local_day(row.starts_at)), one.pk), default=None)
+    return min(found, key=lambda one: (is_permanently_closed(one, to_local_date(row.starts_at)), one.pk), default=None)
 
 
 def list_arrangements(now: datetime) -> Iterator[Arrangement]:
@@ -38,14 +38,16 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
     for row in rows:
         if (room := _find_room(row, facilities)) is None:
             continue
-        title, number, day, obstacle = row.thread.title, row.thread.number, local_day(row.starts_at), None
-        if is_closed(room, day):
+        title, number, day, obstacle = row.thread.title, row.thread.number, to_local_date(row.starts_at), None
+        if is_permanently_closed(room, day):
             text = f"{title}：{room.name}停用了。请先别去，社区定好地方再通知您。"
-            obstacle = Obstacle(Cause.ROOM_CLOSED, Wording(text, Short(f"{room.name}停用了，请先别去", title=title)))
+            obstacle = Obstacle(
+                Cause.ROOM_CLOSED, MessageWording(text, ShortMessage(f"{room.name}停用了，请先别去", title=title))
+            )
         elif history.is_now_outside_hours(
             room, row.starts_at, row.starts_at + OPENING, arranged_at=row.thread.opened_at
         ):
-            obstacle = watching.warn_of_hours(title, room.name)
+            obstacle = watching.build_opening_hours_obstacle(title, room.name)
         yield Arrangement(
             key=f"{number}/{room.uuid}",
             title=title,
@@ -58,13 +60,14 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
             obstacle=obstacle,
             people=partial(list_concerned, row),
             others=partial(list_unregistered, row),
-            all_clear=Wording(
-                f"{title}：{room.name}又能用了，照常在那里投票。", Short(f"{room.name}又能用了，照常投票", title=title)
+            all_clear=MessageWording(
+                f"{title}：{room.name}又能用了，照常在那里投票。",
+                ShortMessage(f"{room.name}又能用了，照常投票", title=title),
             ),
-            all_clear_after=watching.clear_hours(title, room.name),
+            all_clear_after=watching.build_opening_hours_all_clear(title, room.name),
         )
 
 
 def register() -> None:
     """Have the elections watched."""
-    watching.register(watching.Watch("election.setback", _("调整受影响的选举"), VERB, list_arrangements))
+    watching.register(watching.ArrangementWatch("election.setback", _("调整受影响的选举"), VERB, list_arrangements))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.records import entry_text
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 
 TELL = {
     "election_opened": _("定了选举日和规则"),
@@ -44,7 +44,7 @@ TELL = {
 }
 
 
-def _tell(line: Line) -> tuple[str, str]:
+def _tell(line: EntryData) -> tuple[str, str]:
     return str(TELL.get(line.verb, TELL["redacted"])), line.payload.get("reason", "")
 
 

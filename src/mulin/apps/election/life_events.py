@@ -7,7 +7,7 @@ from django.urls import reverse
 from mulin.apps.election.models import Candidate, Election, Seat, Voter
 from mulin.apps.election.policies import ENDED, VERB
 from mulin.core.people import life_events
-from mulin.core.people.life_events import Departing, Merged, Part, stays
+from mulin.core.people.life_events import DepartureContext, LifeEventHandlers, OnMerge, build_unchanged_link
 
 RUNNING = [phase for phase in Election.Phase.values if phase not in ENDED]
 AT_TABLES = (Election.Phase.VOTING, Election.Phase.COUNTING)
@@ -18,7 +18,7 @@ def name_vacancy(row: Candidate | Seat) -> str:
     return f"election:{row.uuid}"
 
 
-def _ask_committee(work: Departing) -> None:
+def _ask_committee(work: DepartureContext) -> None:
     def ask(row: Candidate | Seat, election: Election, what: str, url: str) -> None:
         title = f"{election.group.name}换届选举 {what}"
         work.open_vacancy(name_vacancy(row), title, place_path=election.place.path, url=url, url_verb=VERB)
@@ -40,14 +40,16 @@ def _ask_committee(work: Departing) -> None:
 
 life_events.register(
     "election",
-    Part(
+    LifeEventHandlers(
         links=(
-            stays(
-                "election.Voter.person", "she is marked for the committee; whoever entrusted her is told", Merged.ONE
+            build_unchanged_link(
+                "election.Voter.person", "she is marked for the committee; whoever entrusted her is told", OnMerge.ONE
             ),
-            stays("election.Objection.person", "it must still be answered"),
-            stays("election.Candidate.person", "the committee is asked to withdraw her; an office that she won ends"),
-            stays("election.Seat.person", "it says who counted; the committee is asked to relieve her"),
+            build_unchanged_link("election.Objection.person", "it must still be answered"),
+            build_unchanged_link(
+                "election.Candidate.person", "the committee is asked to withdraw her; an office that she won ends"
+            ),
+            build_unchanged_link("election.Seat.person", "it says who counted; the committee is asked to relieve her"),
         ),
         end=_ask_committee,
     ),

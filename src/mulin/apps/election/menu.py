@@ -2,13 +2,13 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 
 register(
-    Entry(
+    MenuEntry(
         "election:desk",
         pgettext_lazy("menu", "换届选举"),
-        Group.MEETINGS,
+        MenuGroup.MEETINGS,
         40,
         verbs=("election.run",),
         tasks=("election.next",),

@@ -10,11 +10,11 @@ from mulin.apps.election.models import Election
 from mulin.apps.election.queries import count, plan
 from mulin.apps.election.queries.file import elections, of
 from mulin.core import news
-from mulin.core.gate import PASSER_BY
+from mulin.core.gate import ANONYMOUS
 
 
-def _pieces(span: news.Span) -> Iterator[news.Piece]:
-    ended = elections(PASSER_BY).filter(
+def _pieces(span: news.NewsPeriod) -> Iterator[news.Story]:
+    ended = elections(ANONYMOUS).filter(
         place__path__startswith=span.path,
         phase=Election.Phase.DONE,
         thread__entries__verb="offices_begun",
@@ -40,7 +40,7 @@ def _pieces(span: news.Span) -> Iterator[news.Piece]:
             for one in plan.standing(file)
             if one.won and one.pledges
         ]
-        yield news.Piece(
+        yield news.Story(
             key=f"election:{file.number}",
             section=news.TALKS,
             title=f"{file.row.group.name}选出新一届",

@@ -13,7 +13,7 @@ from mulin.apps.election.policies import VERB, recused, run_by
 from mulin.core.access.models import Login
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 AHEAD = timedelta(days=14)
 MANAGE = "access.manage"
@@ -21,11 +21,11 @@ LOGINS_DUE, LOGINS_LISTED = timedelta(days=7), timedelta(days=30)  # not everybo
 
 
 def _waiting(viewer: Viewer, now: datetime) -> QuerySet[Election]:
-    return run_by(viewer).filter(due_on__lte=local_day(now) + AHEAD)
+    return run_by(viewer).filter(due_on__lte=to_local_date(now) + AHEAD)
 
 
 def _without_login(viewer: Viewer, now: datetime) -> QuerySet[Candidate]:
-    today = local_day(now)
+    today = to_local_date(now)
     staff = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True)
     hers = staff.filter(Q(resident=OuterRef("person")) | Q(resident=None, display_name=OuterRef("name")))
     new = Q(office__starts_on__gte=today - LOGINS_LISTED, office__ends_on__gte=today)
@@ -36,7 +36,7 @@ def register() -> None:
     """Register the election tasks, and withhold the tasks of an election's meeting from its candidates."""
     owed.register_recusal("election", owed.Recusal("meeting.call", recused, "election__meeting__thread__number"))
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="election.next",
             title=_("推进换届选举"),
             verb=VERB,
@@ -49,7 +49,7 @@ def register() -> None:
             covers=("election.Election.due_on",),
             place="place__path",
         ),
-        owed.Kind(
+        owed.TaskType(
             name="election.login",
             title=_("给新当选的人开通账号"),
             verb=MANAGE,

@@ -17,13 +17,13 @@ from mulin.apps.election.policies import ENDED
 from mulin.apps.election.queries import file
 from mulin.apps.election.rules import marks
 from mulin.core.gate import Viewer
-from mulin.core.meetings.personal_data import GONE
+from mulin.core.meetings.personal_data import ERASED_NAME
 from mulin.core.people import merging, personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
-from mulin.core.places.queries import community_path
-from mulin.core.records.sealed import shred_all
-from mulin.core.refusals import need
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.sealed import redact_sealed_texts
+from mulin.core.refusals import require
 
 RUNNING = _("选举还没有结束，名单要留着")
 PUBLIC = _("候选人和得票要依法公布、存档")
@@ -33,20 +33,22 @@ OVER, TABLE_OVER = Q(election__phase__in=ENDED), Q(table__election__phase__in=EN
 def forget_objections(rows: QuerySet[Objection], by: Viewer, now: datetime) -> int:
     """Erase the author, text and ruling of election objections."""
     found = rows.select_related("election__thread", "text", "ruling")
-    shred_all([(one.election.thread, text) for one in found for text in (one.text, one.ruling) if text], by=by, now=now)
+    redact_sealed_texts(
+        [(one.election.thread, text) for one in found for text in (one.text, one.ruling) if text], by=by, now=now
+    )
     return rows.update(person=None)
 
 
 def _kept_boxes(person: Person) -> list[Custody]:
     """Return the ballot box custody rows that name a person; custodians are recorded by name only."""
-    rows = Custody.objects.filter(box__election__place__path=community_path(person.place_path))
+    rows = Custody.objects.filter(box__election__place__path=get_community_path(person.place_path))
     return [one for one in rows.filter(keepers__contains=person.name) if person.name in marks.names(one.keepers)]
 
 
-def _lines(person: Person) -> Iterator[Row]:
-    def row(election: Election, what: object, text: str, stays: object = RUNNING) -> Row:
+def _lines(person: Person) -> Iterator[PersonalDataRow]:
+    def row(election: Election, what: object, text: str, stays: object = RUNNING) -> PersonalDataRow:
         why = "" if stays is RUNNING and election.phase in ENDED else str(stays)
-        return Row(election.starts_at, str(what), text, election.thread.number, why)
+        return PersonalDataRow(election.starts_at, str(what), text, election.thread.number, why)
 
     for voter in Voter.objects.filter(person=person):
         yield row(voter.election, _("选民登记"), voter.get_ground_display())
@@ -64,33 +66,33 @@ def _lines(person: Person) -> Iterator[Row]:
         yield row(candidate.election, _("候选人"), words.strip(), PUBLIC)
 
 
-def _fates(person: Person) -> Iterator[Fate]:
+def _fates(person: Person) -> Iterator[ErasureOutcome]:
     for rows, over in ((Voter.objects, OVER), (Objection.objects, OVER), (Seat.objects, TABLE_OVER)):
-        yield Fate(rows.filter(over, person=person))
-        yield Fate(rows.filter(~over, person=person), str(RUNNING))
-    yield Fate(Candidate.objects.filter(person=person), str(PUBLIC))
+        yield ErasureOutcome(rows.filter(over, person=person))
+        yield ErasureOutcome(rows.filter(~over, person=person), str(RUNNING))
+    yield ErasureOutcome(Candidate.objects.filter(person=person), str(PUBLIC))
 
 
-def _erase(person: Person, by: Viewer, now: datetime) -> Done:
+def _erase(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     gone = forget_objections(Objection.objects.filter(OVER, person=person), by, now)
-    gone += Voter.objects.filter(OVER, person=person).update(person=None, name=GONE, box=None)
-    gone += Seat.objects.filter(TABLE_OVER, person=person).update(person=None, name=GONE)
+    gone += Voter.objects.filter(OVER, person=person).update(person=None, name=ERASED_NAME, box=None)
+    gone += Seat.objects.filter(TABLE_OVER, person=person).update(person=None, name=ERASED_NAME)
     for one in _kept_boxes(person):
         if one.box.election.phase in ENDED:
-            names = [GONE if name == person.name else name for name in marks.names(one.keepers)]
+            names = [ERASED_NAME if name == person.name else name for name in marks.names(one.keepers)]
             gone += Custody.objects.filter(pk=one.pk).update(keepers="、".join(names)[:400])
     # Only rows of running elections are left: they keep the name and lose the link to the person.
     running = sum(
         rows.filter(person=person).update(person=None) for rows in (Voter.objects, Objection.objects, Seat.objects)
     )
     stood = Candidate.objects.filter(person=person).update(person=None)
-    return Done(gone, tuple((n, str(why)) for n, why in ((running, RUNNING), (stood, PUBLIC)) if n))
+    return ErasureResult(gone, tuple((n, str(why)) for n, why in ((running, RUNNING), (stood, PUBLIC)) if n))
 
 
-def _settle(work: merging.Merging) -> None:
+def _settle(work: merging.MergeContext) -> None:
     kinds = Voter.objects.filter(~OVER, person=work.kept).values("election__group__kind")
     twice = Voter.objects.filter(~OVER, person=work.other, election__group__kind__in=kinds)
-    need(not twice.exists(), _("这两份登记都在选民名单上，请先从名单上去掉一份。"))
+    require(not twice.exists(), _("这两份登记都在选民名单上，请先从名单上去掉一份。"))
 
 
 def register() -> None:
@@ -106,4 +108,6 @@ def register() -> None:
         rank=46,
         busy=lambda: Voter.objects.filter(~OVER).exclude(person=None).values("person"),
     )
-    merging.register("election", merging.Part(moves=tuple(f"{one}.person" for one in with_person), settle=_settle))
+    merging.register(
+        "election", merging.MergeRules(moves=tuple(f"{one}.person" for one in with_person), settle=_settle)
+    )

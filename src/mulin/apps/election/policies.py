@@ -10,7 +10,7 @@ from mulin.apps.election.models import Candidate, Custody, Election, Objection, 
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 
 VERB = "election.run"
 OVERSEE = "election.oversee"
@@ -23,7 +23,7 @@ def concerned(name: str, person: str = "") -> QuerySet[Candidate]:
     if person:
         hers = Q(person__uuid=person) | (door & Q(person__place__people__uuid=person)) | Q(person=None, name=name)
     else:
-        hers = Q(name=name) | (door & Q(person__place__people__name_key=name_key(name)))
+        hers = Q(name=name) | (door & Q(person__place__people__name_key=build_name_key(name)))
     # A name on one ballot must not lock out whoever runs the count.
     return Candidate.objects.filter(hers, withdrawn=False).exclude(proposer=Candidate.Proposer.BALLOT, checker="")
 

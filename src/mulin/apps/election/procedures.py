@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.election.policies import VERB
 from mulin.apps.election.rules import wording
 from mulin.apps.election.rules.usual import SHIPPED, Rules, from_facts
-from mulin.core.fields import WholeField
+from mulin.core.fields import WholeNumberField
 from mulin.core.meetings import kinds
 from mulin.core.meetings.rules.procedure import LOCAL, UNVERIFIED
 
@@ -26,7 +26,7 @@ RANGES = {
 
 def _fields(rules: Rules) -> dict[str, forms.Field]:
     made: dict[str, forms.Field] = {
-        name: WholeField(label=wording.LABELS[name], min_value=least, max_value=most)
+        name: WholeNumberField(label=wording.LABELS[name], min_value=least, max_value=most)
         for name, (least, most) in RANGES.items()
         if getattr(SHIPPED[rules.code], "proxies" if name == "proxy_days" else name)
     }
@@ -59,7 +59,7 @@ def _in_short(rules: Rules) -> str:
 
 
 def register() -> None:
-    kind = kinds.Kind(
+    kind = kinds.RuleKind(
         shipped=SHIPPED,
         read=from_facts,
         figures=lambda rules, _earlier: wording.figures(rules),

@@ -20,24 +20,24 @@ from mulin.apps.election.rules import fold
 from mulin.apps.election.rules.preparing import NOTICES
 from mulin.core import gate
 from mulin.core.records.day_corrections import (
-    Source,
+    CorrectableDate,
+    CorrectableDateSource,
     Text,
-    TypedDay,
-    list_entry_days,
+    list_entry_dates,
     register,
 )
-from mulin.core.records.writing import Line, Writer, lines_of
-from mulin.core.refusals import need
+from mulin.core.records.writing import EntryData, RegisterWriter, load_thread_entries
+from mulin.core.refusals import require
 
 OBJECTIONS = ("list_objected", "result_objected")
 HANDED = "box_handed"
 
 
-def _name_notice(line: Line) -> Text:
+def _name_notice(line: EntryData) -> Text:
     return NOTICES[line.payload["kind"]]
 
 
-def _pair_custody(row: Election, lines: list[Line]) -> list[tuple[Custody, Line]]:
+def _pair_custody(row: Election, lines: list[EntryData]) -> list[tuple[Custody, EntryData]]:
     """Pair each ballot box handover with its entry by position: both are written together and never deleted."""
     custody = Custody.objects.filter(box__election=row).select_related("box").order_by("pk")
     return list(zip(custody, (line for line in lines if line.verb == HANDED), strict=False))
@@ -49,24 +49,24 @@ def _derive_digest(one: Custody, at: datetime) -> dict[str, str]:
     return {"digest": custody_digest(moved)}
 
 
-def _save_custody(row: Election, lines: list[Line]) -> None:
+def _save_custody(row: Election, lines: list[EntryData]) -> None:
     last: dict[tuple[int, int], datetime] = {}
     for one, line in _pair_custody(row, lines):
         if "at" in line.payload:  # only a correction puts the time into an entry
             one.at = datetime.fromisoformat(line.payload["at"])
             one.save(update_fields=["at"])
-        need(last.get((one.box_id, one.vote), one.at) <= one.at, _("这个时间比上一次交接还早。"))
+        require(last.get((one.box_id, one.vote), one.at) <= one.at, _("这个时间比上一次交接还早。"))
         last[one.box_id, one.vote] = one.at.replace(second=0, microsecond=0)
 
 
-def _list_days(row: Election) -> Iterator[TypedDay]:
-    seen, lines = Counter[int](), lines_of(row.thread)
+def _list_days(row: Election) -> Iterator[CorrectableDate]:
+    seen, lines = Counter[int](), load_thread_entries(row.thread)
     for nth, (one, line) in enumerate(_pair_custody(row, lines)):
         seen[one.box_id] += 1
         label = format_lazy("{} {} {}", one.box.name, _("交接时间"), seen[one.box_id])
         entry, derive = (HANDED, nth, "at"), partial(_derive_digest, one)
-        yield TypedDay(f"{HANDED}_{nth}", label, one.at, entry, typed_at=line.at, derive=derive)
-    yield from list_entry_days(
+        yield CorrectableDate(f"{HANDED}_{nth}", label, one.at, entry, typed_at=line.at, derive=derive)
+    yield from list_entry_dates(
         lines,
         {
             "notice_hung": ("on", _name_notice),
@@ -77,7 +77,7 @@ def _list_days(row: Election) -> Iterator[TypedDay]:
     )
 
 
-def _follow(row: Election, _was: Mapping[str, Any], writer: Writer) -> None:
+def _follow(row: Election, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     lines = writer.list_thread_entries(row.thread)
     _save_custody(row, lines)
     Election.objects.filter(pk=row.pk).update(**(fresh := columns(fold.fold(lines))))
@@ -88,8 +88,8 @@ def _follow(row: Election, _was: Mapping[str, Any], writer: Writer) -> None:
 
 register(
     Election,
-    Source(
-        may_correct=lambda row, by: gate.may(by, "run", row),
+    CorrectableDateSource(
+        may_correct=lambda row, by: gate.has_permission(by, "run", row),
         list_days=lambda row: () if row.phase == Election.Phase.CANCELLED else _list_days(row),
         follow=_follow,
         note=_("公告填张贴的那一天。申诉期和各项期限随之重新计算，更正会公开。"),

@@ -7,14 +7,14 @@ from collections.abc import Iterator
 from mulin.apps.governance.models import Demand, Mandate, Review
 from mulin.core.records import checks
 from mulin.core.records.models import Thread
-from mulin.core.records.writing import lines_of
+from mulin.core.records.writing import load_thread_entries
 
 KINDS: dict[str, type[Demand | Mandate | Review]] = {"demand": Demand, "mandate": Mandate, "rating": Review}
 
 
 def _compare() -> Iterator[int | checks.Finding]:
     for thread in Thread.objects.filter(kind__in=KINDS):
-        row, lines = KINDS[thread.kind].objects.filter(thread=thread).first(), lines_of(thread)
+        row, lines = KINDS[thread.kind].objects.filter(thread=thread).first(), load_thread_entries(thread)
         if row is None or not lines or row.facts() != lines[-1].payload:
             yield checks.Finding(thread.number, f"{thread.title}和台账不一致")
         yield 1

@@ -10,9 +10,9 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.governance.models import Demand
 from mulin.apps.governance.rules import GRADES
-from mulin.core.fields import DayField, TokenForm, WholeField
+from mulin.core.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.meetings.models import Listed
-from mulin.core.meetings.rules.powers import SUBJECTS, delegable
+from mulin.core.meetings.rules.powers import SUBJECTS, list_delegable_subjects
 from mulin.core.places.models import Kind, Place
 
 
@@ -83,7 +83,7 @@ class MandateForm(TokenForm):
         super().__init__(*args, **kwargs)
         self.fields["subjects"] = forms.MultipleChoiceField(
             label=_("授权范围"),
-            choices=[(one, SUBJECTS[one]) for one in delegable(place.kind)],
+            choices=[(one, SUBJECTS[one]) for one in list_delegable_subjects(place.kind)],
             widget=forms.CheckboxSelectMultiple,
         )
 
@@ -113,7 +113,7 @@ class VotesForm(TokenForm):
         self.rows = []
         for line in members:
             for grade, label in GRADES.items():
-                self.fields[f"{line.uuid}-{grade}"] = WholeField(label=label, min_value=0, max_value=100_000)
+                self.fields[f"{line.uuid}-{grade}"] = WholeNumberField(label=label, min_value=0, max_value=100_000)
             self.rows.append((line, [self[f"{line.uuid}-{grade}"] for grade in GRADES]))
 
     def votes(self) -> dict[Listed, tuple[Any, ...]]:

@@ -1,10 +1,10 @@
 """The effect of a person's departure or merge on signatures and ratings."""
 
 from mulin.core.people import life_events
-from mulin.core.people.life_events import Merged, rests, stays
+from mulin.core.people.life_events import OnMerge, build_dormant_link, build_unchanged_link
 
-life_events.declare(
+life_events.register_person_links(
     "governance",
-    rests("governance.Signature.person", "a demand counts only signers who live here", Merged.ONE),
-    stays("governance.Rating.person", "it was given while she lived here"),
+    build_dormant_link("governance.Signature.person", "a demand counts only signers who live here", OnMerge.ONE),
+    build_unchanged_link("governance.Rating.person", "it was given while she lived here"),
 )

@@ -2,13 +2,13 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 
 register(
-    Entry(
+    MenuEntry(
         "governance:overview",
         pgettext_lazy("menu", "联名与例会"),
-        Group.MEETINGS,
+        MenuGroup.MEETINGS,
         20,
         verbs=("voice.record",),
         near=("/demands/",),

@@ -18,10 +18,10 @@ from mulin.apps.governance.models import Demand
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import LocalFigures, ProcedureVersion
 from mulin.core.places.models import Place
-from mulin.core.places.queries import communities
-from mulin.core.practices.state import get_switches
+from mulin.core.places.queries import list_communities
+from mulin.core.practices.state import get_feature_switches
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 VERB = "meeting.call"
 NEVER = datetime(2000, 1, 1, tzinfo=UTC)
@@ -42,9 +42,9 @@ def _regular(body: str, viewer: Viewer, now: datetime) -> QuerySet[Place]:
     paths = [grant.path for grant in viewer.grants if grant.verb == VERB and grant.path.count("/") > 1]
     if not paths:
         return Place.objects.none()
-    own = communities().filter(path__in=paths)
+    own = list_communities().filter(path__in=paths)
     code = Case(*(When(kind=kind, then=Value(code)) for kind, code in rules.PROCEDURES[body].items()))
-    begun = Q(code=OuterRef("procedure"), starts_on__lte=local_day(now))
+    begun = Q(code=OuterRef("procedure"), starts_on__lte=to_local_date(now))
     street = _months(ProcedureVersion.objects.filter(begun), "facts")
     local = _months(LocalFigures.objects.filter(begun, place=OuterRef("pk")), "figures")
     return own.alias(procedure=code).alias(
@@ -62,14 +62,14 @@ def _in_this_period(task: owed.Task, today: date) -> owed.Task | None:
     written, _colon, code = task.key.partition(":")
     if not (months := min((int(one) for one in written.split(",") if one), default=0)):
         return None
-    since = get_switches().get_enabled_since("governance", task.place)
+    since = get_feature_switches().get_enabled_since("governance", task.place)
     due = rules.next_due(None if task.due == NEVER.date() else task.due, months, today, since=since)
     return replace(task, key=code, due=due) if due <= rules.period_end(today, months) else None
 
 
 def register() -> None:
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="governance.demanded",
             title=_("安排联名会议"),
             verb=VERB,
@@ -84,7 +84,7 @@ def register() -> None:
     )
     for body, title in TITLES.items():
         owed.register(
-            owed.Kind(
+            owed.TaskType(
                 name=f"governance.{body}",
                 title=title,
                 verb=VERB,

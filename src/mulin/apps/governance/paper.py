@@ -10,9 +10,9 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.governance.models import Demand, Review
 from mulin.apps.governance.rules import GRADES
-from mulin.core.language import in_english
+from mulin.core.language import is_english_active
 from mulin.core.meetings.models import Meeting
-from mulin.core.places.queries import duty_phone, street
+from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.engines import typeset
 
 
@@ -24,10 +24,10 @@ def _sheet(
         title=title,
         number=row.thread.number,
         blocks=blocks,
-        phone=duty_phone(row.place, street()),
+        phone=choose_duty_phone(row.place, find_subdistrict()),
         day=day,
         link=link,
-        english=in_english(),
+        english=is_english_active(),
     )
 
 

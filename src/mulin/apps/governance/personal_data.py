@@ -11,28 +11,28 @@ from mulin.apps.governance.models import Rating, Signature
 from mulin.core.gate import Viewer
 from mulin.core.people import merging, personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 
 STAYS = _("任职期间的评议结果要依法公布、存档")
 
 
-def _lines(person: Person) -> Iterator[Row]:
+def _lines(person: Person) -> Iterator[PersonalDataRow]:
     for one in Signature.objects.filter(person=person).select_related("demand__thread"):
-        yield Row(one.at, str(_("联名提议开会")), one.demand.topic, one.demand.thread.number)
+        yield PersonalDataRow(one.at, str(_("联名提议开会")), one.demand.topic, one.demand.thread.number)
     for rating in Rating.objects.filter(person=person).select_related("review__thread"):
         thread = rating.review.thread
-        yield Row(thread.opened_at, str(_("民主评议")), rating.result, thread.number, str(STAYS))
+        yield PersonalDataRow(thread.opened_at, str(_("民主评议")), rating.result, thread.number, str(STAYS))
 
 
-def _fates(person: Person) -> Iterator[Fate]:
-    yield Fate(Signature.objects.filter(person=person))
-    yield Fate(Rating.objects.filter(person=person), str(STAYS))
+def _fates(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(Signature.objects.filter(person=person))
+    yield ErasureOutcome(Rating.objects.filter(person=person), str(STAYS))
 
 
-def _forget(person: Person, _by: Viewer, _now: datetime) -> Done:
+def _forget(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
     gone = Signature.objects.filter(person=person).update(person=None, recorded_by="")
     rated = Rating.objects.filter(person=person).update(person=None)
-    return Done(gone, ((rated, str(STAYS)),) if rated else ())
+    return ErasureResult(gone, ((rated, str(STAYS)),) if rated else ())
 
 
 def register() -> None:
@@ -47,4 +47,6 @@ def register() -> None:
         rank=48,
         busy=lambda: Signature.objects.exclude(person=None).values("person"),
     )
-    merging.register("governance", merging.Part(moves=("governance.Signature.person", "governance.Rating.person")))
+    merging.register(
+        "governance", merging.MergeRules(moves=("governance.Signature.person", "governance.Rating.person"))
+    )

@@ -24,5 +24,5 @@ class SignaturePolicy:
 
 def register() -> None:
     for model in (Demand, Mandate, Review, Rating):
-        gate.register(model, gate.Public())
+        gate.register(model, gate.PublicPolicy())
     gate.register(Signature, SignaturePolicy())

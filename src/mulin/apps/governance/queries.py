@@ -10,24 +10,31 @@ from django.db.models import OuterRef, Q, QuerySet, Subquery
 
 from mulin.apps.governance import rules
 from mulin.apps.governance.models import Demand
-from mulin.core.groups.models import Kind as GroupKind
-from mulin.core.groups.serving import Member, serving
+from mulin.core.groups.models import GroupKind
+from mulin.core.groups.serving import ServingMember, list_serving_members
 from mulin.core.meetings.models import Capacity, Listed, Meeting
-from mulin.core.meetings.queries import OVER
-from mulin.core.meetings.queries.electorate import electorate
-from mulin.core.meetings.queries.procedures import local_figures, procedure_on, procedures, with_local
+from mulin.core.meetings.queries import HELD_STATES
+from mulin.core.meetings.queries.electorate import count_electorate
+from mulin.core.meetings.queries.procedures import (
+    apply_local_figures,
+    get_procedure_in_force,
+    list_procedures_in_force,
+    list_started_local_figures,
+)
 from mulin.core.meetings.rules import Procedure
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
-from mulin.core.practices.state import get_switches
-from mulin.core.records.days import local_day
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.records.days import to_local_date
 
 
-def representatives(place: Place, day: date) -> list[Member]:
+def representatives(place: Place, day: date) -> list[ServingMember]:
     """Return the members of the representatives' group or, without one, those listed for their latest meeting."""
     lines = Listed.objects.filter(meeting__place=place, meeting__kind="delegates", capacity=Capacity.REPRESENTATIVE)
     latest = lines.filter(meeting=Subquery(lines.order_by("-meeting").values("meeting")[:1])).select_related("person")
-    return serving(GroupKind.DELEGATES, place.path, day) or [Member(one.person, one.name) for one in latest]
+    return list_serving_members(GroupKind.DELEGATES, place.path, day) or [
+        ServingMember(one.person, one.name) for one in latest
+    ]
 
 
 def signers(demand: Demand) -> QuerySet[Person]:
@@ -37,10 +44,10 @@ def signers(demand: Demand) -> QuerySet[Person]:
 
 def support(demand: Demand, day: date) -> Iterator[rules.Support]:
     """Count a demand's signatures by every method that the procedure allows, ignoring people who have left."""
-    procedure = procedure_on(demand.procedure, day, demand.place.path)
+    procedure = get_procedure_in_force(demand.procedure, day, demand.place.path)
     people = list(signers(demand).exclude(left_on__lte=day))
     if share := procedure.demand_share:
-        total = electorate(demand.area.path, day)
+        total = count_electorate(demand.area.path, day)
         homes = {one.place for one in people if one.place_path.startswith(demand.area.path)}
         doors = sum(home.kind == Kind.DOOR for home in homes), total["households"]
         ways = {"owners": doors} if demand.body == Demand.Body.OWNERS else {"adults": (len(people), total["adults"])}
@@ -59,7 +66,7 @@ def demanded_meetings(number: str | OuterRef, body: str | OuterRef) -> QuerySet[
 
 def last_held(body: str) -> Subquery:
     """Return a subquery for when a body last met at the outer place; an appraisal counts once its votes are in."""
-    which = Q(committee_review__isnull=False) if body == "appraisal" else Q(kind=body, state__in=OVER)
+    which = Q(committee_review__isnull=False) if body == "appraisal" else Q(kind=body, state__in=HELD_STATES)
     return Subquery(Meeting.objects.filter(which, place=OuterRef("pk")).order_by("-starts_at").values("starts_at")[:1])
 
 
@@ -74,16 +81,16 @@ class Regular:
 
 def regular(places: QuerySet[Place], today: date) -> Iterator[tuple[Place, list[Regular]]]:
     """Yield each community with its recurring statutory meetings and their deadlines."""
-    known = {one.code: one for one in procedures(today)}
-    own = {(row.place_id, row.code): row for row in local_figures(today)}
-    switches = get_switches()
+    known = {one.code: one for one in list_procedures_in_force(today)}
+    own = {(row.place_id, row.code): row for row in list_started_local_figures(today)}
+    switches = get_feature_switches()
     for place in places.annotate(**{body: last_held(body) for body in rules.REGULAR}):
         found = []
         for body in rules.REGULAR:
             code, at = rules.PROCEDURES[body][place.kind], getattr(place, body)
-            procedure = with_local(known[code], own.get((place.pk, code)))
+            procedure = apply_local_figures(known[code], own.get((place.pk, code)))
             if procedure.every_months:
-                last = local_day(at) if at else None
+                last = to_local_date(at) if at else None
                 since = switches.get_enabled_since("governance", place.path)
                 found.append(Regular(procedure, last, rules.next_due(last, procedure.every_months, today, since=since)))
         yield place, found

@@ -13,7 +13,7 @@ from mulin.core.records import retention
 
 
 def _due(now: datetime, days: int) -> QuerySet[Signature]:
-    old = Signature.objects.filter(demand__thread__changed_at__lt=retention.before(now, days))
+    old = Signature.objects.filter(demand__thread__changed_at__lt=retention.compute_retention_cutoff(now, days))
     return old.exclude(person=None).order_by("pk")
 
 
@@ -24,5 +24,7 @@ def _remove(rows: Sequence[Signature], _now: datetime) -> int:
 def register() -> None:
     title, source = _("联名的名单"), _("跟会议记录一起保存，是本地定的")
     retention.register(
-        retention.Kept("governance.signatures", title, retention.FOREVER, source, _due, _remove, archive=True)
+        retention.RetentionCategory(
+            "governance.signatures", title, retention.FOREVER, source, _due, _remove, archive=True
+        )
     )

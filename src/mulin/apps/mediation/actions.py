@@ -19,28 +19,28 @@ from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import audience, queries
-from mulin.core.meetings.actions.calling import line, paragraphs
-from mulin.core.meetings.actions.conditions import note_consent
+from mulin.core.meetings.actions.calling import clean_long_text, clean_required_line
+from mulin.core.meetings.actions.conditions import record_mediation_consent
 from mulin.core.meetings.models import Meeting
 from mulin.core.notifications import direct, hearing
 from mulin.core.notifications.models import Notification
-from mulin.core.people.guests import Guest, find_or_make_guest
+from mulin.core.people.guests import GuestDetails, get_or_create_guest
 from mulin.core.people.models import Person
-from mulin.core.places.actions import clean_name
+from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key
-from mulin.core.places.permission import need_at
+from mulin.core.places.normal import build_name_key
+from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked_or_404
+from mulin.core.records.days import to_local_date
+from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Thread
-from mulin.core.records.sealed import seal
+from mulin.core.records.sealed import store_sealed_text
 from mulin.core.records.transaction import FoldedTransaction, action_transaction
-from mulin.core.records.writing import Line, Writer, writing
-from mulin.core.refusals import need
+from mulin.core.records.writing import EntryData, RegisterWriter, write_to_register
+from mulin.core.refusals import require
 
 LONGEST = 4000
-Who = Person | Guest | str  # a text is the name of a firm, or of somebody who left no telephone
+Who = Person | GuestDetails | str  # a text is the name of a firm, or of somebody who left no telephone
 NEWS = {
     "asking": "社区想为您调解一件纠纷，请告诉我们同意不同意。",
     "talking": "各方都同意调解了，调解员会和您约时间。",
@@ -63,10 +63,10 @@ class _CaseTransaction(FoldedTransaction[rules.State]):
     def apply_entry(self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> rules.State:
         return self.state if self.is_replay else super().apply_entry(verb, payload, on_behalf_of=on_behalf_of)
 
-    def check_entry(self, entry: Line) -> rules.State:
+    def check_entry(self, entry: EntryData) -> rules.State:
         return rules.step(self.state, entry)
 
-    def project_entry(self, entry: Line, _before: rules.State, /) -> None:
+    def project_entry(self, entry: EntryData, _before: rules.State, /) -> None:
         case, before = self.case, self.case.phase
         case.phase, case.due_on = self.state.phase, self.state.due_on
         case.save()
@@ -81,40 +81,42 @@ class _CaseTransaction(FoldedTransaction[rules.State]):
     def record_note(self, verb: str, kind: str, text: str, on: date | None = None, **fact: Any) -> None:
         if self.is_replay:
             return
-        words, day = paragraphs(text, LONGEST), on or local_day(self.writer.now)
-        need(words, _("请写内容。"))
-        row, sealed = seal(words)
+        words, day = clean_long_text(text, LONGEST), on or to_local_date(self.writer.now)
+        require(words, _("请写内容。"))
+        row, sealed = store_sealed_text(words)
         self.case.notes.create(kind=kind, text=row, on=day)
         self.apply_entry(verb, {"text": sealed, "on": day.isoformat(), **fact})
 
     def create_party(self, who: Who) -> None:
-        if isinstance(who, Guest):
+        if isinstance(who, GuestDetails):
             path = self.case.place.path
-            who = find_or_make_guest(name=who.name, phone=who.phone, place_path=path, now=self.writer.now)
-        person, name = (who, who.name) if isinstance(who, Person) else (None, clean_name(who, 120))
+            who = get_or_create_guest(name=who.name, phone=who.phone, place_path=path, now=self.writer.now)
+        person, name = (who, who.name) if isinstance(who, Person) else (None, clean_place_name(who, 120))
         there = self.case.parties
-        need(not there.filter(person=person, name=name).exists(), _("%(name)s 已经是一方当事人了。") % {"name": name})
+        require(
+            not there.filter(person=person, name=name).exists(), _("%(name)s 已经是一方当事人了。") % {"name": name}
+        )
         there.create(order=there.count() + 1, person=person, name=name)
         # Checked after adding: the new party may be the worker, a namesake or a member of the worker's household.
-        need(gate.may(self.writer.by, "work", self.case), _("自己或者家里人的纠纷，请另一位同事来办。"))
+        require(gate.has_permission(self.writer.by, "work", self.case), _("自己或者家里人的纠纷，请另一位同事来办。"))
 
     def appoint_mediator(self, mediator: str) -> None:
-        self.case.mediator = line(mediator, 40, _("请写调解员的姓名。"))
+        self.case.mediator = clean_required_line(mediator, 40, _("请写调解员的姓名。"))
         family = Person.objects.filter(household__in=self.case.parties.values("person__household"))
         names = [*self.case.parties.values_list("name", flat=True), *family.values_list("name", flat=True)]
-        typed = {name_key(one) for one in (mediator, *mediator.replace("、", " ").replace("，", " ").split())}
-        need(typed.isdisjoint(map(name_key, names)), _("当事人和同一户的人不能当调解员。"))
+        typed = {build_name_key(one) for one in (mediator, *mediator.replace("、", " ").replace("，", " ").split())}
+        require(typed.isdisjoint(map(build_name_key, names)), _("当事人和同一户的人不能当调解员。"))
 
     def update_meeting(self) -> None:
         """Pass the parties' consent on to the public meeting, and cancel the meeting if consent is withdrawn."""
         meeting = self.case.meeting
-        if meeting is None or meeting.state in (*queries.OVER, Meeting.State.CANCELLED):
+        if meeting is None or meeting.state in (*queries.HELD_STATES, Meeting.State.CANCELLED):
             return
         how: dict[str, Any] = {"number": meeting.thread.number, "by": SYSTEM, "now": self.writer.now}
-        note_consent(given=self.state.public, **how)
+        record_mediation_consent(given=self.state.public, **how)
         declined = self.state.outcome == "ended" or self.state.agreed != self.state.openly
         if declined and meeting.state != Meeting.State.OPEN:
-            meetings.cancel(reason="不公开调解", **how)
+            meetings.cancel_meeting(reason="不公开调解", **how)
 
     def _drop_overtaken(self, text: str, *, everybody: bool) -> None:
         """Nobody is asked what she has answered, or promised a sitting that has taken place."""
@@ -129,8 +131,8 @@ class _CaseTransaction(FoldedTransaction[rules.State]):
             text = NEWS[self.case.phase].format(court=rules.COURT, other_ways=rules.OTHER_WAYS)
         # While consent is being sought, only the parties who have not yet agreed are notified.
         parties = self.case.parties.exclude(order__in=self.state.agreed if self.case.phase == "asking" else ())
-        recipients = [audience.Recipient(direct.to_person(one.person)) for one in parties if one.person]
-        audience.tell(recipients, about=self.case.thread.number, text=text, now=self.writer.now)
+        recipients = [audience.Recipient(direct.build_person_addressee(one.person)) for one in parties if one.person]
+        audience.notify_recipients(recipients, about=self.case.thread.number, text=text, now=self.writer.now)
 
 
 @contextmanager
@@ -139,13 +141,13 @@ def _case_transaction(
 ) -> Iterator[_CaseTransaction]:
     """Lock a case and fold its state, for one of its workers or for the party numbered `party`."""
 
-    def lock(writer: Writer) -> _CaseTransaction:
-        case = locked_or_404(Case, "thread", "place", thread__number=number)
+    def lock(writer: RegisterWriter) -> _CaseTransaction:
+        case = lock_row_or_404(Case, "thread", "place", thread__number=number)
         return _CaseTransaction(writer, rules.fold(writer.list_thread_entries(case.thread)), case)
 
     def authorize(held: _CaseTransaction) -> None:
         if not (by.person and held.case.parties.filter(order=party, person__uuid=by.person).exists()):
-            gate.need(by, "work", held.case)
+            gate.require_permission(by, "work", held.case)
 
     with action_transaction(lock, authorize, by=by, now=now, key=key) as held:
         yield held
@@ -157,7 +159,7 @@ def _announce_end_to_bare_names(file: _CaseTransaction) -> None:
         with translation.override("zh-hans"):
             text = NEWS["ended"].format(other_ways=rules.OTHER_WAYS)
         recipients = map(audience.Recipient, address_parties(file.case.parties.filter(person=None)))
-        audience.tell(recipients, about=file.case.thread.number, text=text, now=file.writer.now)
+        audience.notify_recipients(recipients, about=file.case.thread.number, text=text, now=file.writer.now)
 
 
 def open_case(
@@ -173,19 +175,19 @@ def open_case(
     key: str = "",
 ) -> Case:
     """Register a dispute for mediation. `meeting` is an existing public meeting that awaits consent."""
-    need_at(by, VERB, place.path)
-    with writing(by=by, now=now) as writer:
-        if (earlier := idempotency.claim(key, now=now)) is not None:
-            return gate.get(Case.objects.all(), by, "work", thread__number=earlier)
+    require_permission_at(by, VERB, place.path)
+    with write_to_register(by=by, now=now) as writer:
+        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
+            return gate.get_visible_or_404(Case.objects.all(), by, "work", thread__number=earlier)
         thread = writer.open_thread(
-            kind="mediation", place_code=place.code, place_path=place.path, state="asking", year=local_day(now).year
+            kind="mediation", place_code=place.code, place_path=place.path, state="asking", year=to_local_date(now).year
         )
         file = _CaseTransaction(writer, rules.State(), Case.objects.create(thread=thread, place=place, meeting=meeting))
         file.create_party(first)
         file.create_party(second)
         file.appoint_mediator(mediator)
         file.record_note("mediation_opened", Note.Kind.DISPUTE, text)
-        idempotency.settle(key, thread.number)
+        idempotency.store_form_token_result(key, thread.number)
     return file.case
 
 
@@ -218,9 +220,9 @@ def sit_in_public(*, number: str, by: Viewer, now: datetime, key: str = "") -> N
     """Open a public meeting for a case whose parties all consent; its title names nobody."""
     with _case_transaction(number, by=by, now=now, key=key) as file:
         case = file.case
-        need(file.state.public and case.phase in rules.UNSIGNED, _("各方都同意公开，才能开协调会。"))
-        if case.meeting is None or case.meeting.state in (*queries.OVER, Meeting.State.CANCELLED):
-            case.meeting = meetings.open_meeting(
+        require(file.state.public and case.phase in rules.UNSIGNED, _("各方都同意公开，才能开协调会。"))
+        if case.meeting is None or case.meeting.state in (*queries.HELD_STATES, Meeting.State.CANCELLED):
+            case.meeting = meetings.create_meeting(
                 title="协调会", place=case.place, procedure="mediation", by=by, now=now
             )
             case.save()

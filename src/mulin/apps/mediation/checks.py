@@ -8,11 +8,11 @@ from mulin.apps.mediation import rules
 from mulin.apps.mediation.models import Case
 from mulin.core.records import checks
 from mulin.core.records.models import Thread
-from mulin.core.records.writing import lines_of
+from mulin.core.records.writing import load_thread_entries
 
 
 def _wrong(thread: Thread) -> Iterator[str]:
-    case, lines = Case.objects.filter(thread=thread).first(), lines_of(thread)
+    case, lines = Case.objects.filter(thread=thread).first(), load_thread_entries(thread)
     state, texts = rules.fold(lines), [one.payload["text"]["sealed"] for one in lines if "text" in one.payload]
     if (
         case is None
@@ -24,7 +24,7 @@ def _wrong(thread: Thread) -> Iterator[str]:
 
 def _cases() -> Iterator[int | checks.Finding]:
     for thread in Thread.objects.filter(kind="mediation"):
-        yield from checks.compared(thread.number, _wrong(thread))
+        yield from checks.report_thread_differences(thread.number, _wrong(thread))
 
 
 def register() -> None:

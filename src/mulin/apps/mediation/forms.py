@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.mediation.actions import LONGEST
 from mulin.apps.mediation.rules import ANSWERS
-from mulin.core.fields import DayField, TokenForm, WholeField
+from mulin.core.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.places.models import Place
 
 WHO = _("姓名、门牌或卡号；单位和外面的人，在名字后面写电话，没有电话的写“不在册”")
@@ -95,7 +95,7 @@ class DraftForm(StepForm):
 class SignForm(StepForm):
     """A form to record the signatures and seal on the printed agreement."""
 
-    draft = WholeField(widget=forms.HiddenInput, min_value=1, max_value=10_000)
+    draft = WholeNumberField(widget=forms.HiddenInput, min_value=1, max_value=10_000)
     parties = _parties(_("已签字的当事人"))
     mediator = forms.BooleanField(label=_("调解员已签名"), required=False)
     stamped = forms.BooleanField(label=_("已加盖调解委员会印章"), required=False)

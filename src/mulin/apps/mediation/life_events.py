@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from mulin.apps.mediation.models import Case
 from mulin.core.meetings.models import Meeting
-from mulin.core.notifications.short_forms import brief_time
+from mulin.core.notifications.short_forms import format_brief_time
 from mulin.core.people import life_events
-from mulin.core.people.life_events import Departing, Part, stays
+from mulin.core.people.life_events import DepartureContext, LifeEventHandlers, build_unchanged_link
 
 
-def _warn_other_parties(work: Departing) -> None:
+def _warn_other_parties(work: DepartureContext) -> None:
     """Warn a departed person's fellow parties that their upcoming meeting may not take place.
 
     The meeting is not cancelled, since that could not be undone. The message may go by SMS, so it
@@ -20,7 +20,7 @@ def _warn_other_parties(work: Departing) -> None:
     )
     for case in cases.select_related("meeting").distinct().order_by("pk"):
         assert case.meeting and case.meeting.starts_at  # noqa: S101, PT018 - by the filter
-        when = brief_time(case.meeting.starts_at)
+        when = format_brief_time(case.meeting.starts_at)
         work.notify_affected(
             [party.person for party in case.parties.select_related("person") if party.person],
             f"社区和您约在{when}的会可能开不成。去以前请先打电话问社区。",
@@ -30,8 +30,8 @@ def _warn_other_parties(work: Departing) -> None:
 
 life_events.register(
     "mediation",
-    Part(
-        links=(stays("mediation.Party.person", "only the mediator ends the case, so she gets a task"),),
+    LifeEventHandlers(
+        links=(build_unchanged_link("mediation.Party.person", "only the mediator ends the case, so she gets a task"),),
         end=_warn_other_parties,
     ),
 )

@@ -2,13 +2,13 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 
 register(
-    Entry(
+    MenuEntry(
         "mediation:cases",
         pgettext_lazy("menu", "纠纷调解"),
-        Group.REQUESTS,
+        MenuGroup.REQUESTS,
         50,
         verbs=("matter.open",),
         near=("/desk/mediation/",),

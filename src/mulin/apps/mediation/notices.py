@@ -10,22 +10,24 @@ from django.db.models import QuerySet
 from mulin.apps.mediation.models import Case, Party
 from mulin.core.meetings import audience
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.personal_data import GONE
+from mulin.core.meetings.personal_data import ERASED_NAME
 from mulin.core.notifications import bare_names, confidential, direct
-from mulin.core.notifications.actions import Draft
+from mulin.core.notifications.actions import Addressee
 
 
 def _identify_party(number: str, order: int) -> UUID:
     return uuid5(NAMESPACE_OID, f"mediation/{number}/{order}")
 
 
-def address_parties(parties: QuerySet[Party]) -> list[Draft]:
+def address_parties(parties: QuerySet[Party]) -> list[Addressee]:
     """Return parties as addressees. A bare name stays one: as a guest she would be listed for every worker."""
     return [
-        direct.to_person(one.person)
+        direct.build_person_addressee(one.person)
         if one.person
         else bare_names.address_line(_identify_party(one.case.thread.number, one.order), one.case.place.path)
-        for one in parties.exclude(person=None, name=GONE).select_related("person", "case__thread", "case__place")
+        for one in parties.exclude(person=None, name=ERASED_NAME).select_related(
+            "person", "case__thread", "case__place"
+        )
     ]
 
 
@@ -35,7 +37,7 @@ def _find_party_names(lines: Collection[UUID]) -> Iterator[tuple[UUID, str]]:
             yield line, name
 
 
-def _list_parties(topics: audience.Topics) -> Iterator[audience.Recipient]:
+def _list_parties(topics: audience.AgendaTopics) -> Iterator[audience.Recipient]:
     if topics.meeting and topics.meeting.procedure.startswith("mediation"):
         yield from map(audience.Recipient, address_parties(Party.objects.filter(case__meeting=topics.meeting)))
 

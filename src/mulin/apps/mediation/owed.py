@@ -22,14 +22,14 @@ def _list_deserted(viewer: Viewer, _now: datetime) -> QuerySet[Case]:
     """Return the unsigned cases with no entry since a party died or moved away."""
     parties = Party.objects.filter(case=OuterRef(OuterRef("pk"))).values("person")
     last = Departure.objects.filter(person__in=parties).order_by("-noted_at").values("noted_at")[:1]
-    rows = gate.visible(Case.objects.filter(phase__in=UNSIGNED), viewer, "work").annotate(gone_at=Subquery(last))
+    rows = gate.filter_visible(Case.objects.filter(phase__in=UNSIGNED), viewer, "work").annotate(gone_at=Subquery(last))
     since = Entry.objects.filter(thread=OuterRef("thread"), at__gt=OuterRef("gone_at"))
     return rows.filter(~Exists(since), gone_at__isnull=False)
 
 
 def register() -> None:
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="mediation.gone",
             title=_("当事人迁出或去世，请联系其他各方"),
             verb=VERB,
@@ -43,11 +43,11 @@ def register() -> None:
         )
     )
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="mediation.next",
             title=_("办理纠纷调解"),
             verb=VERB,
-            rows=lambda viewer, _now: gate.visible(Case.objects.exclude(due_on=None), viewer, "work"),
+            rows=lambda viewer, _now: gate.filter_visible(Case.objects.exclude(due_on=None), viewer, "work"),
             day="due_on",
             text="thread__number",
             key="thread__number",

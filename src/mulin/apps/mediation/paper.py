@@ -10,8 +10,8 @@ from django.utils.translation import gettext as _
 from mulin.apps.mediation import rules
 from mulin.apps.mediation.models import Note
 from mulin.apps.mediation.queries import File
-from mulin.core.language import in_english
-from mulin.core.places.queries import duty_phone, street
+from mulin.core.language import is_english_active
+from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.engines.typeset import Block, Column, Facts, Heading, Paragraph, Record, Signing, Table
 
 
@@ -24,9 +24,9 @@ def _sheet(file: File, title: str, blocks: list[Block], day: date, standing: str
         number=case.thread.number,
         standing=standing,
         blocks=[who, *blocks],
-        phone=duty_phone(case.place, street()),
+        phone=choose_duty_phone(case.place, find_subdistrict()),
         day=day,
-        english=in_english(),
+        english=is_english_active(),
     )
 
 

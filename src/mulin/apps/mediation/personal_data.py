@@ -13,12 +13,12 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.mediation.models import Note, Party
 from mulin.core.gate import Viewer
-from mulin.core.meetings.personal_data import GONE
+from mulin.core.meetings.personal_data import ERASED_NAME
 from mulin.core.people import merging, personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
-from mulin.core.records.sealed import shred_all
-from mulin.core.refusals import need
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.records.sealed import redact_sealed_texts
+from mulin.core.refusals import require
 
 STAYS = _("正在办的调解和签了字的协议也是对方的凭据，要依法存档")
 
@@ -26,33 +26,33 @@ STAYS = _("正在办的调解和签了字的协议也是对方的凭据，要依
 def forget(parties: QuerySet[Party], by: Viewer, now: datetime) -> int:
     """Remove these parties' identities and erase the notes of their cases."""
     notes = Note.objects.filter(case__in=parties.values("case")).select_related("case__thread", "text")
-    shred_all([(one.case.thread, one.text) for one in notes], by=by, now=now)
-    return parties.update(person=None, name=GONE)
+    redact_sealed_texts([(one.case.thread, one.text) for one in notes], by=by, now=now)
+    return parties.update(person=None, name=ERASED_NAME)
 
 
-def _lines(person: Person) -> Iterator[Row]:
+def _lines(person: Person) -> Iterator[PersonalDataRow]:
     notes = Note.objects.filter(case__parties__person=person, kind__in=[Note.Kind.DISPUTE, Note.Kind.TERMS])
     for one in notes.select_related("case__thread", "text"):
         stays = "" if one.case.phase == "ended" else str(STAYS)
-        yield Row(one.on, one.get_kind_display(), one.text.text, one.case.thread.number, stays)
+        yield PersonalDataRow(one.on, one.get_kind_display(), one.text.text, one.case.thread.number, stays)
 
 
-def _fates(person: Person) -> Iterator[Fate]:
+def _fates(person: Person) -> Iterator[ErasureOutcome]:
     hers = Party.objects.filter(person=person)
-    yield Fate(hers.filter(case__phase="ended"))
-    yield Fate(hers.exclude(case__phase="ended"), str(STAYS))
+    yield ErasureOutcome(hers.filter(case__phase="ended"))
+    yield ErasureOutcome(hers.exclude(case__phase="ended"), str(STAYS))
 
 
-def _erase(person: Person, by: Viewer, now: datetime) -> Done:
+def _erase(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     hers = Party.objects.filter(person=person)
     gone = forget(hers.filter(case__phase="ended"), by, now)
     stay = hers.update(person=None)
-    return Done(gone, ((stay, str(STAYS)),) if stay else ())
+    return ErasureResult(gone, ((stay, str(STAYS)),) if stay else ())
 
 
-def _settle(work: merging.Merging) -> None:
+def _settle(work: merging.MergeContext) -> None:
     opposed = Party.objects.filter(person=work.kept, case__parties__person=work.other).exclude(case__phase="ended")
-    need(not opposed.exists(), _("这两份登记是同一件调解的两方，不能并。"))
+    require(not opposed.exists(), _("这两份登记是同一件调解的两方，不能并。"))
 
 
 def register() -> None:
@@ -67,4 +67,4 @@ def register() -> None:
         rank=47,
         busy=lambda: Party.objects.exclude(person=None).values("person"),
     )
-    merging.register("mediation", merging.Part(moves=("mediation.Party.person",), settle=_settle))
+    merging.register("mediation", merging.MergeRules(moves=("mediation.Party.person",), settle=_settle))

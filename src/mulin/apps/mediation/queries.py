@@ -14,10 +14,10 @@ from mulin.apps.mediation import rules
 from mulin.apps.mediation.entry_text import TELL
 from mulin.apps.mediation.models import Case, Note, Party
 from mulin.core import gate
-from mulin.core.access.actions import look
+from mulin.core.access.actions import log_access
 from mulin.core.gate import Viewer
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import Line, lines_of
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import EntryData, load_thread_entries
 
 
 @dataclass(frozen=True)
@@ -29,7 +29,7 @@ class File:
     state: rules.State
     parties: list[Party]
     notes: list[Note]
-    lines: list[Line]
+    lines: list[EntryData]
 
     def get_latest_note(self, kind: str) -> str:
         """Return the text of the case's newest note of a kind, or an empty string."""
@@ -52,29 +52,31 @@ class File:
         for line in self.lines:
             fact = line.payload
             who = [one.name for one in self.parties if one.order in fact.get("parties", [fact.get("party")])]
-            day = date.fromisoformat(fact["on"]) if "on" in fact else local_day(line.at)
+            day = date.fromisoformat(fact["on"]) if "on" in fact else to_local_date(line.at)
             yield day, str(rules.ANSWERS.get(fact.get("answer", ""), TELL[line.verb])), _("、").join(who)
 
 
 def read(number: str, by: Viewer, now: datetime) -> File:
     """Load a mediation case for a viewer; a worker's access is logged for each party."""
     rows = Case.objects.select_related("thread", "place", "meeting__thread")
-    worked = gate.visible(rows, by, "work").filter(thread__number=number).first()
-    case = worked or gate.get(rows, by, "read", thread__number=number)
-    parties, lines = list(case.parties.select_related("person__place")), lines_of(case.thread)
+    worked = gate.filter_visible(rows, by, "work").filter(thread__number=number).first()
+    case = worked or gate.get_visible_or_404(rows, by, "read", thread__number=number)
+    parties, lines = list(case.parties.select_related("person__place")), load_thread_entries(case.thread)
     subjects = [one.person.uuid for one in parties if one.person and worked]
-    with look(subjects=subjects, field="mediation", purpose=gettext_noop("办理调解"), by=by, now=now):
-        notes = list(gate.visible(case.notes.select_related("text"), by, "read"))
+    with log_access(subjects=subjects, field="mediation", purpose=gettext_noop("办理调解"), by=by, now=now):
+        notes = list(gate.filter_visible(case.notes.select_related("text"), by, "read"))
     return File(case, worked is not None, rules.fold(lines), parties, notes, lines)
 
 
 def find_cases(viewer: Viewer) -> QuerySet[Case]:
     """Return the mediation cases that the viewer may list, earliest deadline first."""
-    rows = gate.visible(Case.objects.select_related("thread", "place").prefetch_related("parties"), viewer, "list")
+    rows = gate.filter_visible(
+        Case.objects.select_related("thread", "place").prefetch_related("parties"), viewer, "list"
+    )
     return rows.order_by(F("due_on").asc(nulls_last=True), "-pk")
 
 
 def open_cases_of(viewer: Viewer) -> QuerySet[Case]:
     """Return the open mediation cases in which the viewer is a party."""
     rows = Case.objects.filter(parties__person__uuid=viewer.person, due_on__isnull=False)
-    return gate.visible(rows.select_related("thread").order_by("pk"), viewer, "list")
+    return gate.filter_visible(rows.select_related("thread").order_by("pk"), viewer, "list")

@@ -11,15 +11,15 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.mediation.models import Case, Party
 from mulin.apps.mediation.personal_data import forget
 from mulin.core.gate import SYSTEM
-from mulin.core.places.queries import in_villages
+from mulin.core.places.queries import build_village_filter
 from mulin.core.records import retention
 from mulin.core.records.provisions import VILLAGES_EXEMPT
 
 
 def _due(now: datetime, days: int) -> QuerySet[Case]:
-    closed = Case.objects.filter(due_on=None, thread__changed_at__lt=retention.before(now, days))
+    closed = Case.objects.filter(due_on=None, thread__changed_at__lt=retention.compute_retention_cutoff(now, days))
     # An empty mediator marks a case that has already been anonymised.
-    return closed.exclude(Q(mediator="") | in_villages("place__path")).select_related("thread").order_by("pk")
+    return closed.exclude(Q(mediator="") | build_village_filter("place__path")).select_related("thread").order_by("pk")
 
 
 def _remove(rows: Sequence[Case], now: datetime) -> int:
@@ -30,7 +30,7 @@ def _remove(rows: Sequence[Case], now: datetime) -> int:
 def register() -> None:
     source = _("调解协议永久保存（村级档案管理办法附表）；城市社区的保管期限表还没有核对")
     retention.register(
-        retention.Kept(
+        retention.RetentionCategory(
             "mediation.files",
             _("调解卷宗"),
             retention.FOREVER,

@@ -12,9 +12,9 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core import laws
 from mulin.core.laws import Provision
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import Line
-from mulin.core.refusals import need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import EntryData
+from mulin.core.refusals import require
 
 COURT_WITHIN, NEXT_STEP, MOST_PARTIES = timedelta(days=30), timedelta(days=7), 20
 OTHER_WAYS = _("调解不成，可以通过仲裁、行政、司法等途径维护自己的权利。")
@@ -107,13 +107,13 @@ class State:
 
 def _day(fact: Fact, earliest: date | None, today: date) -> date:
     day, first = date.fromisoformat(fact["on"]), earliest or today - timedelta(days=366)
-    need(first <= day <= today, _("日子要在 %(first)s 和今天之间。") % {"first": first})
+    require(first <= day <= today, _("日子要在 %(first)s 和今天之间。") % {"first": first})
     return day
 
 
 def _answered(state: State, fact: Fact) -> State:
     party = {fact["party"]}
-    need(party <= state.parties and fact["answer"] in ANSWERS, _("名单上没有这一位。"))
+    require(party <= state.parties and fact["answer"] in ANSWERS, _("名单上没有这一位。"))
     if fact["answer"] == "no":
         return replace(state, agreed=state.agreed - party, openly=state.openly - party, outcome="ended")
     openly = state.openly | party if fact["answer"] == "public" else state.openly - party
@@ -121,7 +121,7 @@ def _answered(state: State, fact: Fact) -> State:
 
 
 def _added(state: State, _fact: Fact) -> State:
-    need(len(state.parties) < MOST_PARTIES, _("名单太长了，最多 %(most)s 人。") % {"most": MOST_PARTIES})
+    require(len(state.parties) < MOST_PARTIES, _("名单太长了，最多 %(most)s 人。") % {"most": MOST_PARTIES})
     return replace(state, parties=state.parties | {len(state.parties) + 1}, perform_by=None)
 
 
@@ -131,26 +131,26 @@ def _session(state: State, fact: Fact) -> State:
 
 def _drafted(state: State, fact: Fact) -> State:
     day = date.fromisoformat(fact["perform_by"])
-    need(state.session_on, _("请先记一次调解的经过，再写协议。"))
-    need(state.session_on and day >= state.session_on, _("履行的期限不能早于调解的日子。"))
+    require(state.session_on, _("请先记一次调解的经过，再写协议。"))
+    require(state.session_on and day >= state.session_on, _("履行的期限不能早于调解的日子。"))
     return replace(state, draft=state.draft + 1, perform_by=day)
 
 
 def _signed(state: State, fact: Fact) -> State:
-    need(fact["draft"] == state.draft, _("协议改过了。请重新打开这一页，打印最新的一稿再签。"))
+    require(fact["draft"] == state.draft, _("协议改过了。请重新打开这一页，打印最新的一稿再签。"))
     whole = set(fact["parties"]) == state.parties and fact["mediator"] and fact["stamped"]
-    need(whole, _("各方的签字、调解员的签名、调解委员会的印章，少一样协议都不生效。"))
+    require(whole, _("各方的签字、调解员的签名、调解委员会的印章，少一样协议都不生效。"))
     return replace(state, signed_on=_day(fact, state.session_on, state.moved_on))
 
 
 def _copies(state: State, fact: Fact) -> State:
-    need(fact["parties"] and set(fact["parties"]) <= state.parties, _("名单上没有这一位。"))
+    require(fact["parties"] and set(fact["parties"]) <= state.parties, _("名单上没有这一位。"))
     return replace(state, copies=state.copies.union(fact["parties"]))
 
 
 def _court(state: State, fact: Fact) -> State:
     day = _day(fact, state.signed_on, state.moved_on)
-    need(
+    require(
         state.court_by and day <= state.court_by and set(fact["parties"]) == state.parties,
         _("司法确认要各方共同申请，最晚 %(day)s。") % {"day": state.court_by},
     )
@@ -171,19 +171,19 @@ _STEPS: dict[str, Callable[[State, Fact], State]] = {
 }
 
 
-def step(state: State, line: Line) -> State:
+def step(state: State, line: EntryData) -> State:
     """Return a mediation's state after one more entry; raise `Refusal` if the entry is not allowed."""
     if line.verb == "redacted":
         return state
     if line.verb == "mediation_opened" and not state.parties:
-        return State(parties=frozenset({1, 2}), moved_on=local_day(line.at))
-    need(
+        return State(parties=frozenset({1, 2}), moved_on=to_local_date(line.at))
+    require(
         state.phase in ALLOWED_IN.get(line.verb, ()),
         _("现在是“%(phase)s”，不能做这一步。") % {"phase": PHASES[state.phase]},
     )
-    return _STEPS[line.verb](replace(state, moved_on=local_day(line.at)), line.payload)
+    return _STEPS[line.verb](replace(state, moved_on=to_local_date(line.at)), line.payload)
 
 
-def fold(lines: Iterable[Line]) -> State:
+def fold(lines: Iterable[EntryData]) -> State:
     """Compute a mediation's state by applying all its entries in order."""
     return reduce(step, lines, State())

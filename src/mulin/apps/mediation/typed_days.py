@@ -12,11 +12,11 @@ from mulin.apps.mediation import rules
 from mulin.apps.mediation.models import Case
 from mulin.core import gate
 from mulin.core.records.day_corrections import (
-    Source,
-    list_entry_days,
+    CorrectableDateSource,
+    list_entry_dates,
     register,
 )
-from mulin.core.records.writing import Writer, lines_of
+from mulin.core.records.writing import RegisterWriter, load_thread_entries
 
 DAYS = {
     "session_noted": ("on", _("调解日期")),
@@ -25,7 +25,7 @@ DAYS = {
 }
 
 
-def _follow(case: Case, _was: Mapping[str, Any], writer: Writer) -> None:
+def _follow(case: Case, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     lines = writer.list_thread_entries(case.thread)
     case.due_on = rules.fold(lines).due_on
     case.save(update_fields=["due_on"])
@@ -35,9 +35,9 @@ def _follow(case: Case, _was: Mapping[str, Any], writer: Writer) -> None:
 
 register(
     Case,
-    Source(
-        may_correct=lambda case, by: gate.may(by, "work", case),
-        list_days=lambda case: list_entry_days(lines_of(case.thread), DAYS),
+    CorrectableDateSource(
+        may_correct=lambda case, by: gate.has_permission(by, "work", case),
+        list_days=lambda case: list_entry_dates(load_thread_entries(case.thread), DAYS),
         follow=_follow,
         note=_("申请司法确认的期限随签订日期重新计算。"),
         thread=attrgetter("thread"),

@@ -15,23 +15,23 @@ from mulin.apps.mediation.desk.listing import list_cases
 from mulin.apps.mediation.desk.record import show_case
 from mulin.apps.mediation.policies import VERB
 from mulin.core.exports import Disclosure
-from mulin.core.meetings.views.asked import ROWS, done
-from mulin.core.pages import Request, page
-from mulin.core.pdf_response import as_pdf
-from mulin.core.records.days import local_day
-from mulin.core.submit import status
+from mulin.core.meetings.views.asked import PAGE_SIZE, submit_form_action
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.pdf_response import render_pdf_response
+from mulin.core.records.days import to_local_date
+from mulin.core.submit import get_form_status_code
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def cases(request: Request) -> HttpResponse:
     """Show the mediation rules to everybody, with the cases that the viewer may read."""
     if request.viewer.can_somewhere(VERB):
         return list_cases(request)
-    shown = Paginator(queries.find_cases(request.viewer), ROWS).get_page(request.GET.get("page"))
+    shown = Paginator(queries.find_cases(request.viewer), PAGE_SIZE).get_page(request.GET.get("page"))
     return render(request, "mediation/cases.html", {"page": shown, "provisions": rules.PROVISIONS})
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def case(request: Request, number: str) -> HttpResponse:
     """Show a mediation case; a party sees the shared part and can give or refuse consent."""
     by, now = request.viewer, timezone.now()
@@ -42,7 +42,7 @@ def case(request: Request, number: str) -> HttpResponse:
         raise Http404
     hers = [(one.order, one.name) for one in file.parties if one.person and str(one.person.uuid) == by.person]
     form = forms.AnswerForm(request.POST or None, parties=hers)
-    if done(form, lambda data: actions.answer(number=number, by=by, now=now, **data)):
+    if submit_form_action(form, lambda data: actions.answer(number=number, by=by, now=now, **data)):
         messages.success(request, _("已保存。"))
         return redirect("mediation:case", number)
     context = {
@@ -51,18 +51,20 @@ def case(request: Request, number: str) -> HttpResponse:
         "papers": paper.offered(file),
         "provisions": rules.PROVISIONS,
     }
-    return render(request, "mediation/case.html", context, status=status(request))
+    return render(request, "mediation/case.html", context, status=get_form_status_code(request))
 
 
-@page(signed_in=True)
+@declare_page_access(signed_in=True)
 def printed(request: Request, number: str, name: str) -> HttpResponse:
     """Return one of a mediation case's documents as a PDF."""
     now = timezone.now()
     file = queries.read(number, request.viewer, now)
     if name not in paper.offered(file):
         raise Http404
-    made = paper.PAPERS[name](file, local_day(now))
+    made = paper.PAPERS[name](file, to_local_date(now))
     discloses = Disclosure(
         [one.person.uuid for one in file.parties if one.person], "mediation", gettext_noop("打印调解文书")
     )
-    return as_pdf("record", made, file=f"{number}-{name}", place_path=file.case.place.path, discloses=discloses)
+    return render_pdf_response(
+        "record", made, file=f"{number}-{name}", place_path=file.case.place.path, discloses=discloses
+    )

@@ -13,7 +13,7 @@ from mulin.apps.nearby.rules.siting import ROOMS, SITING
 from mulin.core.places.models import EditKind
 from mulin.core.places.queries import FACILITY_NAMES
 from mulin.core.records import entry_text
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 
 Fact = dict[str, Any]
 
@@ -64,7 +64,7 @@ TELL: dict[str, Callable[[Fact], tuple[str, str]]] = {
 }
 
 
-def tell(line: Line) -> tuple[str, str]:
+def tell(line: EntryData) -> tuple[str, str]:
     """Return the sentence and detail text for a register entry about the map, a facility or a study."""
     fact = line.payload
     return TELL[line.verb]({**fact, "name": FACILITY_NAMES.translate_name(fact["name"])} if "name" in fact else fact)

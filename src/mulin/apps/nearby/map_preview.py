@@ -49,7 +49,7 @@ def _draw_labels(labels: list[tuple[str, Spot]]) -> SafeString:
 
 def build_preview(row: MapFile) -> Preview:
     """Draw a map file's paths, waters and names, with a dot for everything already positioned."""
-    raw = walking.unpack(bytes(row.data))
+    raw = walking.deserialize_walking_network(bytes(row.data))
     west, south, east, north = measure_extent(raw)
     middle = (west + east) // 2, (south + north) // 2
     scale = np.array(metres_per_degree(np.array(middle[1] / 1e7))) / 1e7

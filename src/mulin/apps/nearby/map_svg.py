@@ -17,7 +17,7 @@ from numpy.typing import NDArray
 from mulin.apps.nearby.queries.gates import Gate
 from mulin.apps.nearby.rules.drawing import LETTER, RADIUS, SIZE, Frame, Metres, marks, names
 from mulin.apps.nearby.rules.points import write_points
-from mulin.core.places.walking import Ground
+from mulin.core.places.walking import WalkingMap
 from mulin.engines import reach
 
 HOUSE_M = 9  # half the side of a house that is only known as a point
@@ -51,13 +51,13 @@ def _path(points: Iterable[tuple[int, int]]) -> str:
     return "M" + "L".join(f"{x} {y}" for x, y in points)
 
 
-def spot_of(ground: Ground, lon7: int, lat7: int) -> Metres:
+def spot_of(ground: WalkingMap, lon7: int, lat7: int) -> Metres:
     """Convert a longitude and latitude to the map's local metres."""
     x, y = ground.net.project(np.array([lon7]), np.array([lat7]))[0].tolist()
     return x, y
 
 
-def point_of(ground: Ground, at: Metres) -> tuple[int, int]:
+def point_of(ground: WalkingMap, at: Metres) -> tuple[int, int]:
     """Convert the map's local metres to a longitude and latitude."""
     lon7, lat7 = (int(axis) for axis in ground.net.origin)
     (x, y), (east, north) = spot_of(ground, lon7, lat7), spot_of(ground, lon7 + 100_000, lat7 + 100_000)
@@ -74,7 +74,7 @@ def _pen(flags: int) -> str:
     return "path" if flags & reach.Way.FOOTPATH else "way"
 
 
-def courses(ground: Ground, shown: Frame) -> list[Course]:
+def courses(ground: WalkingMap, shown: Frame) -> list[Course]:
     """Return the paths, walls and waters within a map frame."""
     raw, xy = ground.net.raw, ground.net.xy
     near: NDArray[np.bool_] = np.all(np.abs(xy - (shown.x, shown.y)) <= shown.half * 1.05, axis=1)
@@ -95,7 +95,7 @@ def _ways(shown: Frame, found: Sequence[Course]) -> SafeString:
     return format_html_join("", STROKE, drawn)
 
 
-def _houses(ground: Ground, shown: Frame, own: int) -> SafeString:
+def _houses(ground: WalkingMap, shown: Frame, own: int) -> SafeString:
     xy = ground.net.project(ground.doors.lon7, ground.doors.lat7)
     half = max(4, round(HOUSE_M * SIZE / (2 * shown.half)))
     near = np.flatnonzero((np.abs(xy - (shown.x, shown.y)) <= shown.half).all(axis=1))
@@ -111,7 +111,7 @@ def _crosses(spots: Iterable[tuple[int, int]], half: int) -> SafeString:
     return format_html(STROKE, WARM, max(3, half // 2), "none", "butt", drawn)
 
 
-def _area(ground: Ground, shown: Frame, area: reach.Area) -> SafeString:
+def _area(ground: WalkingMap, shown: Frame, area: reach.Area) -> SafeString:
     shapes = [area.shape] if area.shape.geom_type == "Polygon" else list(getattr(area.shape, "geoms", []))
     drawn = []
     for shape in shapes:
@@ -192,14 +192,14 @@ def draw_notice(text: str) -> SafeString:
     return svg(text, [format_html(drawn, SIZE // 2, INK, text)])
 
 
-def base(ground: Ground, shown: Frame, *, own: int = -1, area: reach.Area | None = None) -> list[SafeString]:
+def base(ground: WalkingMap, shown: Frame, *, own: int = -1, area: reach.Area | None = None) -> list[SafeString]:
     """Draw a map's background: walking area, paths, houses and street names."""
     found = courses(ground, shown)
     reached = [_area(ground, shown, area)] if area else []
     return [*reached, _ways(shown, found), _houses(ground, shown, own), _names(shown, found)]
 
 
-def picture(ground: Ground, shown: Frame, points: Sequence[tuple[int, int]], *, label: str) -> SafeString:
+def picture(ground: WalkingMap, shown: Frame, points: Sequence[tuple[int, int]], *, label: str) -> SafeString:
     """Draw a section of the map with the clicked points joined in order."""
     spots = [shown.to_drawing_units(spot_of(ground, *point)) for point in points]
     line = [format_html(STROKE, WARM, 10, "none", "butt", _path(spots))] if spots else []
@@ -207,7 +207,7 @@ def picture(ground: Ground, shown: Frame, points: Sequence[tuple[int, int]], *, 
 
 
 def circle(
-    ground: Ground, building: int, places: Sequence[tuple[int, int]], area: reach.Area | None, *, label: str
+    ground: WalkingMap, building: int, places: Sequence[tuple[int, int]], area: reach.Area | None, *, label: str
 ) -> SafeString:
     """Draw the map around a building; `places` pairs each list number with a facility's index."""
     home = spot_of(ground, int(ground.doors.lon7[building]), int(ground.doors.lat7[building]))
@@ -220,7 +220,7 @@ def circle(
 
 
 def gap(
-    ground: Ground, buildings: Sequence[int], places: Sequence[int], through: Gate | None, *, label: str
+    ground: WalkingMap, buildings: Sequence[int], places: Sequence[int], through: Gate | None, *, label: str
 ) -> SafeString:
     """Draw the buildings that lack a service, the nearest facilities, and where a new gate would help."""
     doors = ground.doors.take(np.array(buildings, np.int64))
@@ -243,7 +243,7 @@ def gap(
     return svg(label, [*parts, format_html_join("", pin, discs)])
 
 
-def _of_study(ground: Ground, answer: Mapping[str, Any]) -> tuple[list[Metres], dict[str, list[Metres]], Frame]:
+def _of_study(ground: WalkingMap, answer: Mapping[str, Any]) -> tuple[list[Metres], dict[str, list[Metres]], Frame]:
     """Return a study's sites and alternatives, the affected houses, and the frame that shows them."""
     homes: list[Metres] = ground.net.project(ground.doors.lon7, ground.doors.lat7).tolist()
     new = [spot_of(ground, *site["at"]) for site in (*answer["sites"], *answer["others"])]
@@ -251,13 +251,13 @@ def _of_study(ground: Ground, answer: Mapping[str, Any]) -> tuple[list[Metres], 
     return new, known, Frame.around_points([*new, *known["still"], *known["gained"]])
 
 
-def corners(ground: Ground, answer: Mapping[str, Any]) -> str:
+def corners(ground: WalkingMap, answer: Mapping[str, Any]) -> str:
     """Return the coordinates of two opposite corners of a study's map, for converting pixels to points."""
     shown = _of_study(ground, answer)[2]
     return write_points([point_of(ground, shown.to_local_metres(spot)) for spot in ((0, 0), (SIZE, SIZE))])
 
 
-def sites(ground: Ground, answer: Mapping[str, Any], there: Sequence[int], *, label: str) -> SafeString:
+def sites(ground: WalkingMap, answer: Mapping[str, Any], there: Sequence[int], *, label: str) -> SafeString:
     """Draw a study's map: newly served and unserved houses, existing facilities and numbered sites."""
     new, known, shown = _of_study(ground, answer)
     half = max(5, round(HOUSE_M * SIZE / shown.half))
@@ -274,7 +274,7 @@ def sites(ground: Ground, answer: Mapping[str, Any], there: Sequence[int], *, la
     return svg(label, [*parts, format_html_join("", pin, discs), marked], top)
 
 
-def route(ground: Ground, building: int, points: Sequence[tuple[int, int]], *, label: str) -> SafeString:
+def route(ground: WalkingMap, building: int, points: Sequence[tuple[int, int]], *, label: str) -> SafeString:
     """Draw the walking route from a building to a facility."""
     degrees = np.array(points, np.int64)
     line: list[Metres] = ground.net.project(degrees[:, 0], degrees[:, 1]).tolist()

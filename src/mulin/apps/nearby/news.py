@@ -10,17 +10,17 @@ from django.urls import reverse
 from mulin.apps.nearby.models import HomeService
 from mulin.apps.nearby.queries.standing import LISTED_AS_CLOSED
 from mulin.core import news
-from mulin.core.news import NEARBY, Piece, Span, day, few, way
+from mulin.core.news import NEARBY, NewsPeriod, Story, choose_wording, format_chinese_count, format_chinese_date
 from mulin.core.places import opening_hours
 from mulin.core.places.models import Facility, StepFree
-from mulin.core.places.opening_hours_parser import kept
-from mulin.core.records.days import local_day
+from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.records.days import to_local_date
 
 MOST = 10
 
 
-def _changes(span: Span) -> Iterator[Piece]:
-    first, last = local_day(span.since), local_day(span.until)
+def _changes(span: NewsPeriod) -> Iterator[Story]:
+    first, last = to_local_date(span.since), to_local_date(span.until)
     here = Facility.objects.filter(place_path__below=span.path)
     entered = here.filter(key="")  # of a row from a list or a map, only the day of the import is known
     opened = list(entered.filter(starts_on__gt=first, starts_on__lte=last).order_by("starts_on", "pk")[:MOST])
@@ -28,39 +28,39 @@ def _changes(span: Span) -> Iterator[Piece]:
     closed = list(ended.order_by("ends_on", "pk")[:MOST])
     lines = [_opened(row) for row in opened]
     lines += [
-        way(
+        choose_wording(
             str(row.uuid),
-            f"{row.name}到{day(row.ends_on)}为止，别白跑一趟。",
-            f"{row.name}不开了，{day(row.ends_on)}起关门。",
+            f"{row.name}到{format_chinese_date(row.ends_on)}为止，别白跑一趟。",
+            f"{row.name}不开了，{format_chinese_date(row.ends_on)}起关门。",
         )
         for row in closed
         if row.ends_on
     ]
     if lines:
         changes = (("新登记", opened), ("少了", closed))
-        title = "家门口" + "，".join(f"{word}{few(len(rows))}处" for word, rows in changes if rows)
-        yield Piece(
+        title = "家门口" + "，".join(f"{word}{format_chinese_count(len(rows))}处" for word, rows in changes if rows)
+        yield Story(
             key="facilities", section=NEARBY, title=title, text=tuple(lines), weight=5, link=reverse("nearby:where")
         )
 
 
 def _opened(row: Facility) -> str:
-    open_ = f"开门的钟点：{opening_hours.said(kept(row.hours))}。" if row.hours else ""
+    open_ = f"开门的钟点：{opening_hours.describe_opening_hours(parse_opening_hours(row.hours))}。" if row.hours else ""
     wheels = {StepFree.YES: "轮椅进得去。", StepFree.NO: "门口有台阶，推轮椅的请先打个招呼。"}.get(
         StepFree(row.step_free), ""
     )
     phone = f"电话{row.phone}。" if row.phone else ""
-    return f"{row.name}，{day(row.starts_on)}登记上的。{open_}{wheels}{phone}"
+    return f"{row.name}，{format_chinese_date(row.starts_on)}登记上的。{open_}{wheels}{phone}"
 
 
-def _coming(span: Span) -> Iterator[Piece]:
+def _coming(span: NewsPeriod) -> Iterator[Story]:
     """Yield the piece that lists the current home services, repeated in every issue."""
-    today = local_day(span.until)
+    today = to_local_date(span.until)
     rows = HomeService.objects.filter(Q(place_path__below=span.path) | Q(place_path=span.path), starts_on__lte=today)
     rows = rows.filter(Q(ends_on=None) | Q(ends_on__gte=today)).order_by("-starts_on", "pk")
     lines = [f"{row.does}：{row.name}，{row.fee or '费用请先问清'}，电话{row.phone}。" for row in rows[:MOST]]
     if lines:
-        yield Piece(
+        yield Story(
             key="to-the-house",
             section=NEARBY,
             title="下不了楼？他们上门",
@@ -70,7 +70,7 @@ def _coming(span: Span) -> Iterator[Piece]:
         )
 
 
-def pieces(span: Span) -> Iterator[Piece]:
+def pieces(span: NewsPeriod) -> Iterator[Story]:
     """Yield the newspaper pieces about facility changes and home services."""
     yield from _changes(span)
     yield from _coming(span)

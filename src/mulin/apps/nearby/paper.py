@@ -13,10 +13,10 @@ from mulin.apps.nearby.models import HomeService
 from mulin.apps.nearby.queries.circle import Near
 from mulin.apps.nearby.queries.unmeasured import Offer
 from mulin.core.exports import NOBODY
-from mulin.core.language import in_english
-from mulin.core.pdf_response import as_pdf
+from mulin.core.language import is_english_active
+from mulin.core.pdf_response import render_pdf_response
 from mulin.core.places.models import Place
-from mulin.core.places.queries import community_of, duty_phone, full_address, street
+from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict, format_full_address
 from mulin.engines import typeset
 
 
@@ -68,17 +68,17 @@ def _print_poster(
             typeset.Heading(_("走不动，请上门")),
             typeset.Facts([(one.work, f"{one.title} {one.phone}") for one in coming[:5]]),
         ]
-    home, whole = community_of(place.path), street()
-    here = full_address(place).removeprefix(home.title if home else "").strip()  # the band says whose it is
+    home, whole = find_community_of_path(place.path), find_subdistrict()
+    here = format_full_address(place).removeprefix(home.title if home else "").strip()  # the band says whose it is
     piece = typeset.Poster(
         community=home.title if home else "",
         kind=_("走路能到") if measured else _("附近有什么"),
         title=_("从%(place)s走过去") % {"place": here} if measured else _("社区里有这些"),
         blocks=parts,
         day=today,
-        phone=duty_phone(home, whole),
+        phone=choose_duty_phone(home, whole),
         link=request.build_absolute_uri(reverse("nearby:building", args=[place.uuid])),
         scan=_("扫一扫，看地图和怎么走") if measured else _("扫一扫，看全部地方"),
-        english=in_english(),
+        english=is_english_active(),
     )
-    return as_pdf("poster", piece, file=f"walk-{place.code}", place_path=place.path, discloses=NOBODY)
+    return render_pdf_response("poster", piece, file=f"walk-{place.code}", place_path=place.path, discloses=NOBODY)

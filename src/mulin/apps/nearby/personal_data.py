@@ -13,7 +13,7 @@ from mulin.apps.nearby.models import HomeService
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 
 
 def _of(person: Person) -> QuerySet[HomeService]:
@@ -21,17 +21,17 @@ def _of(person: Person) -> QuerySet[HomeService]:
     return HomeService.objects.filter(phone=person.phone) if person.phone else HomeService.objects.none()
 
 
-def _lines(person: Person) -> Iterator[Row]:
+def _lines(person: Person) -> Iterator[PersonalDataRow]:
     for row in _of(person).order_by("pk"):
-        yield Row(row.starts_on, _("上门服务"), f"{row.name}：{row.does}", row.place_path)
+        yield PersonalDataRow(row.starts_on, _("上门服务"), f"{row.name}：{row.does}", row.place_path)
 
 
-def _fates(person: Person) -> Iterator[Fate]:
-    yield Fate(_of(person))
+def _fates(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(_of(person))
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> Done:  # noqa: ARG001 - as every part is called
-    return Done(_of(person).delete()[0])
+def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001 - as every part is called
+    return ErasureResult(_of(person).delete()[0])
 
 
 def register() -> None:

@@ -29,7 +29,7 @@ class StudyPolicy:
 
 
 def register() -> None:
-    gate.register(HomeService, gate.Public(VERB))
-    gate.register(Report, gate.Holders(VERB))
-    gate.register(MapFile, gate.Holders("rules.set"))
+    gate.register(HomeService, gate.PublicPolicy(VERB))
+    gate.register(Report, gate.PermissionPolicy(VERB))
+    gate.register(MapFile, gate.PermissionPolicy("rules.set"))
     gate.register(Study, StudyPolicy())

@@ -8,11 +8,11 @@ from django.db.models import QuerySet
 
 from mulin.apps.nearby.models import HomeService
 from mulin.apps.nearby.queries.gaps import Gap
-from mulin.core.places.geometry import degrees
+from mulin.core.places.geometry import format_degrees
 from mulin.core.places.models import Facility, Need, Place
-from mulin.core.places.opening_hours import said
-from mulin.core.places.opening_hours_parser import kept
-from mulin.core.places.queries import communities, community_path, community_title
+from mulin.core.places.opening_hours import describe_opening_hours
+from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.queries import get_community_path, get_community_title, list_communities
 from mulin.core.places.table import POINT
 
 WHEELS = {"yes": "是", "no": "否"}
@@ -21,11 +21,14 @@ WHEELS = {"yes": "是", "no": "否"}
 def facility_table(rows: QuerySet[Facility]) -> Iterator[tuple[object, ...]]:
     """Yield the header and one spreadsheet row per facility."""
     yield "名称", "哪一样", "社区", *POINT, "开放时间", "电话", "轮椅进得去", "英文名", "怎么知道的"
-    homes = {place.path: place.name for place in communities()}
+    homes = {place.path: place.name for place in list_communities()}
     needs = dict(Need.objects.order_by("starts_on").values_list("code", "name"))
     for row in rows.iterator(chunk_size=2000):
-        home, hours = homes.get(community_path(row.place_path), ""), said(kept(row.hours)) if row.hours else ""
-        point = degrees(row.lat_e7), degrees(row.lon_e7)
+        home, hours = (
+            homes.get(get_community_path(row.place_path), ""),
+            describe_opening_hours(parse_opening_hours(row.hours)) if row.hours else "",
+        )
+        point = format_degrees(row.lat_e7), format_degrees(row.lon_e7)
         wheels = WHEELS.get(row.step_free, "")
         yield row.name, needs.get(row.need, ""), home, *point, hours, row.phone, wheels, row.name_en, row.source
 
@@ -34,7 +37,7 @@ def coming_table(rows: QuerySet[HomeService]) -> Iterator[tuple[object, ...]]:
     """Yield the header and one spreadsheet row per home service."""
     yield "哪一家", "做什么", "去哪里", "电话", "什么时候", "多少钱", "怎么知道的", "从哪天起"
     for row in rows:
-        where = community_title(row.place_path)
+        where = get_community_title(row.place_path)
         yield row.name, row.does, where, row.phone, row.when if row.hours else "", row.fee, row.source, row.starts_on
 
 
@@ -45,5 +48,5 @@ def gap_table(rows: Sequence[Gap]) -> Iterator[tuple[object, ...]]:
     for gap in rows:
         far = "45 以上" if gap.nearest is None else gap.nearest
         straight = gap.straight_m if gap.straight_m >= 0 else ""
-        where = community_title(gap.part), names.get(gap.part, "")
+        where = get_community_title(gap.part), names.get(gap.part, "")
         yield *where, len(gap.buildings), gap.people, gap.old, far, straight

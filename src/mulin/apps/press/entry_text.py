@@ -8,7 +8,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.core.records import entry_text
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 
 TELL: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
     "article_begun": lambda _fact: (_("在写一篇文章"), ""),
@@ -45,7 +45,7 @@ TELL: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
 }
 
 
-def tell(line: Line) -> tuple[str, str]:
+def tell(line: EntryData) -> tuple[str, str]:
     """Return the sentence and detail text for a register entry of an article or issue."""
     return TELL[line.verb](line.payload)
 

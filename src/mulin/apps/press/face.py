@@ -16,11 +16,11 @@ from mulin.apps.press.models import Identity, Sign, SignKind
 from mulin.apps.press.paper.identity import look
 from mulin.core import gate, pdf_response
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.places.queries import community_path
+from mulin.core.places.queries import get_community_path
 from mulin.core.records import checks, entry_text
 from mulin.core.records.checks import Finding
 from mulin.core.records.models import Entry
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 from mulin.engines import typeset
 
 
@@ -51,7 +51,7 @@ TELL: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
 }
 
 
-def tell(line: Line) -> tuple[str, str]:
+def tell(line: EntryData) -> tuple[str, str]:
     """Return the sentence and detail text for a register entry about a logo, home photo or sign."""
     return TELL[line.verb](line.payload)
 
@@ -70,14 +70,14 @@ def _faces() -> Iterator[int | Finding]:
 
 def worn(path: str) -> typeset.Look | None:
     """Return the logo and colours for a community's PDFs, or None if it has chosen none."""
-    row = Identity.objects.filter(place_path=community_path(path)).first()
+    row = Identity.objects.filter(place_path=get_community_path(path)).first()
     return look(row.face) if row else None
 
 
 def register() -> None:
     """Register the PDF style, policies, entry texts and check of logos and signs."""
     pdf_response.register_theme_provider(worn)
-    gate.register(Identity, gate.Public(VERB))
+    gate.register(Identity, gate.PublicPolicy(VERB))
     gate.register(Sign, SignPolicy())
     entry_text.register((KIND,), tell)
     checks.register(checks.Check("社区的样子", Identity.objects.count, _faces))

@@ -13,9 +13,9 @@ from mulin.apps.press.models import Method
 from mulin.apps.press.queries.methods import Told
 from mulin.apps.press.rules.methods import PARTS
 from mulin.core.exports import NOBODY
-from mulin.core.language import in_english
-from mulin.core.pdf_response import as_pdf
-from mulin.core.places.queries import duty_phone, street
+from mulin.core.language import is_english_active
+from mulin.core.pdf_response import render_pdf_response
+from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.engines import typeset
 from mulin.engines.typeset.blocks import Block
 from mulin.engines.typeset.dates import english_day, full_day
@@ -23,7 +23,7 @@ from mulin.engines.typeset.dates import english_day, full_day
 
 def sheet(request: HttpRequest, method: Method, told: Sequence[Told], *, today: date) -> HttpResponse:
     """Render a working method as an A4 PDF: problem, steps, people, cost and result."""
-    card, written = method.card, english_day if in_english() else full_day
+    card, written = method.card, english_day if is_english_active() else full_day
     blocks: list[Block] = [
         typeset.Paragraph(card.problem),
         typeset.Heading(_("怎么做")),
@@ -46,10 +46,12 @@ def sheet(request: HttpRequest, method: Method, told: Sequence[Told], *, today: 
         title=card.title,
         blocks=blocks,
         day=today,
-        phone=duty_phone(method.place, street()),
+        phone=choose_duty_phone(method.place, find_subdistrict()),
         link=request.build_absolute_uri(reverse("press:method", args=[method.thread.number])),
         scan=_("扫一扫，看现在的数字"),
         number=method.thread.number,
-        english=in_english(),
+        english=is_english_active(),
     )
-    return as_pdf("poster", piece, file=method.thread.number, place_path=method.place_path, discloses=NOBODY)
+    return render_pdf_response(
+        "poster", piece, file=method.thread.number, place_path=method.place_path, discloses=NOBODY
+    )

@@ -18,7 +18,7 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.records import checks, entry_text
 from mulin.core.records.checks import Finding
 from mulin.core.records.models import Entry
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 
 WRITE, KIND = "press.write", "method"
@@ -46,7 +46,7 @@ class MethodPolicy:
         return viewer.ref == SYSTEM.ref or viewer.can(WRITE if verb == "read" else verb, row.place_path)
 
 
-def tell(line: Line) -> tuple[str, str]:
+def tell(line: EntryData) -> tuple[str, str]:
     """Return the sentence and detail text for a register entry of a working method."""
     return TELL[line.verb](line.payload)
 

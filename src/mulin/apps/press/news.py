@@ -8,8 +8,8 @@ from mulin.apps.press.models import Article, Kind
 from mulin.apps.press.queries.articles import published
 from mulin.apps.press.rules.blocks import Block, Count, Facts, Heading, Paragraph, Picture, Points, Quote
 from mulin.core import news
-from mulin.core.news import DEEDS, Piece, Span, day
-from mulin.core.records.figures import named
+from mulin.core.news import DEEDS, NewsPeriod, Story, format_chinese_date
+from mulin.core.records.figures import find_quotable_figure
 
 SECTIONS = {Kind.STORY: "大家写的", Kind.NOTICE: "告诉您", Kind.LETTER: "来信", Kind.PRAISE: "好人好事"}
 WEIGHTS = {Kind.STORY: 7, Kind.NOTICE: 6, Kind.LETTER: 5, Kind.PRAISE: 7}
@@ -29,21 +29,21 @@ def texts(block: Block) -> Iterator[str]:
         case Facts(rows):
             yield from (f"{name}：{value}" for name, value in rows)
         case Count(figure, place, _since, _until):
-            known = named(figure)
+            known = find_quotable_figure(figure)
             first, last = block.days
             number = known.ask(place, first, last) if known else None
             if known and number is not None:
                 beside = f"；{known.against.title}：{known.against.ask(place, first, last)}" if known.against else ""
-                yield f"{known.title}：{number}{beside}（{day(first)}到{day(last)}）"
+                yield f"{known.title}：{number}{beside}（{format_chinese_date(first)}到{format_chinese_date(last)}）"
         case _:
             pass  # a photo stands beside the text
 
 
-def _piece(article: Article) -> Piece:
+def _piece(article: Article) -> Story:
     number = article.thread.number
     pictures = [block.photo for block in article.parts if isinstance(block, Picture)]
     shown = article.photos.filter(number__in=pictures[:1]).select_related("file").first()
-    return Piece(
+    return Story(
         key=f"article:{number}",
         section=article.section or SECTIONS.get(Kind(article.kind), DEEDS),
         title=article.title,
@@ -56,7 +56,7 @@ def _piece(article: Article) -> Piece:
     )
 
 
-def pieces(span: Span) -> Iterator[Piece]:
+def pieces(span: NewsPeriod) -> Iterator[Story]:
     """Yield a newspaper piece for up to 40 unexpired articles published in a period."""
     rows = published(span.path, span.until, since=span.since).filter(publish_at__lte=span.until)
     yield from (piece for piece in map(_piece, rows[:40]) if piece.text)

@@ -17,14 +17,14 @@ from mulin.apps.press.rules.permits import RENEWAL, SAMPLE
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 TIME = timedelta(days=3)  # to review or rework an article; a local custom
 AHEAD = timedelta(days=30)  # how long before its last day a renewal is listed
 
 
 def _to_review(viewer: Viewer, state: str) -> QuerySet[Article]:
-    rows = gate.visible(Article.objects.filter(viewer.build_scope_filter(PUBLISH), state=state), viewer, "desk")
+    rows = gate.filter_visible(Article.objects.filter(viewer.build_scope_filter(PUBLISH), state=state), viewer, "desk")
     return rows.exclude(unreviewed_by__contains=viewer.ref)
 
 
@@ -39,31 +39,35 @@ def _unreviewed(viewer: Viewer, _now: datetime) -> QuerySet[Article]:
 
 def _returned(viewer: Viewer, _now: datetime) -> QuerySet[Article]:
     reviews = Review.objects.filter(article=OuterRef("pk"))
-    return gate.visible(Article.objects.filter(Exists(reviews), state=State.DRAFT, made_by=viewer.ref), viewer, "desk")
+    return gate.filter_visible(
+        Article.objects.filter(Exists(reviews), state=State.DRAFT, made_by=viewer.ref), viewer, "desk"
+    )
 
 
 def _unasked(viewer: Viewer, _now: datetime) -> QuerySet[Article]:
     rows = Article.objects.filter(state=State.DRAFT, kind=Kind.PRAISE, praise__agreed_at=None)
-    return gate.visible(rows, viewer, "desk")
+    return gate.filter_visible(rows, viewer, "desk")
 
 
 def _rewritten(viewer: Viewer, _now: datetime) -> QuerySet[Issue]:
     slots = Slot.objects.filter(issue=OuterRef("pk"), stands__isnull=False).exclude(written_by="")
     # A rewritten piece needs a second reader, so the task goes to those who rewrote none.
     rows = Issue.objects.filter(Exists(slots), ~Exists(slots.filter(written_by=viewer.ref)), state=Issue.State.PROOF)
-    return gate.visible(rows, viewer, "desk")
+    return gate.filter_visible(rows, viewer, "desk")
 
 
 def _samples(viewer: Viewer, _now: datetime) -> QuerySet[Issue]:
     rows = Issue.objects.filter(permit__kind=Permit.Kind.INTERNAL, state=Issue.State.PRINTED, sample_on=None)
-    return gate.visible(rows, viewer, "desk")
+    return gate.filter_visible(rows, viewer, "desk")
 
 
 def _ending(viewer: Viewer, now: datetime) -> QuerySet[Permit]:
     rows = Permit.objects.filter(retired_at=None)
     # A permit that already has a successor needs no renewal.
     later = rows.filter(place=OuterRef("place"), ends_on__gt=OuterRef("ends_on"))
-    return gate.visible(rows.filter(~Exists(later), ends_on__lte=local_day(now) + RENEWAL + AHEAD), viewer, "desk")
+    return gate.filter_visible(
+        rows.filter(~Exists(later), ends_on__lte=to_local_date(now) + RENEWAL + AHEAD), viewer, "desk"
+    )
 
 
 def _article_action(name: str) -> Callable[[str], str]:
@@ -71,10 +75,14 @@ def _article_action(name: str) -> Callable[[str], str]:
 
 
 def register() -> None:
-    article = partial(owed.Kind, text="title", key="thread__number")
+    article = partial(owed.TaskType, text="title", key="thread__number")
     draft = partial(article, day="thread__changed_at", due=lambda day: day + TIME)
     issue = partial(
-        owed.Kind, verb=PUBLISH, text="name", key="uuid", url=lambda key: reverse("press:issue_desk", args=[UUID(key)])
+        owed.TaskType,
+        verb=PUBLISH,
+        text="name",
+        key="uuid",
+        url=lambda key: reverse("press:issue_desk", args=[UUID(key)]),
     )
     owed.register(
         article(
@@ -122,7 +130,7 @@ def register() -> None:
             day="printed_at",
             due=lambda day: day + SAMPLE,
         ),
-        owed.Kind(
+        owed.TaskType(
             name="press.permit",
             title=_("申请延续出版许可"),
             verb=PUBLISH,

@@ -15,33 +15,35 @@ from mulin.apps.press.models import Photo, Praise
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 
 
 def _photos(person: Person) -> QuerySet[Photo]:
     return Photo.objects.filter(shown=person).select_related("article", "file__thread").order_by("pk")
 
 
-def _lines(person: Person) -> Iterator[Row]:
+def _lines(person: Person) -> Iterator[PersonalDataRow]:
     for photo in _photos(person):
-        yield Row(photo.at, _("有您的照片"), photo.alt, photo.file.thread.number)
+        yield PersonalDataRow(photo.at, _("有您的照片"), photo.alt, photo.file.thread.number)
     for praise in Praise.objects.filter(person=person).select_related("article__thread").order_by("pk"):
-        yield Row(praise.article.made_at, _("表扬您的文章"), praise.article.title, praise.article.thread.number)
+        yield PersonalDataRow(
+            praise.article.made_at, _("表扬您的文章"), praise.article.title, praise.article.thread.number
+        )
 
 
-def _fates(person: Person) -> Iterator[Fate]:
-    yield Fate(_photos(person))
-    yield Fate(Praise.objects.filter(person=person))
+def _fates(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(_photos(person))
+    yield ErasureOutcome(Praise.objects.filter(person=person))
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> Done:
+def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     """Remove a person's photos and name, also from published articles and printed issues."""
     photos = list(_photos(person))
     take_back(person, photos, by=by, now=now)
     praise = Praise.objects.filter(person=person)
     take_down(praise, now=now)
     unname(person, now=now)
-    return Done(len(photos) + praise.delete()[0])
+    return ErasureResult(len(photos) + praise.delete()[0])
 
 
 def register() -> None:

@@ -46,6 +46,6 @@ class IssuePolicy:
 
 
 def register() -> None:
-    gate.register(Permit, gate.Holders("press.publish", "place__path"))
+    gate.register(Permit, gate.PermissionPolicy("press.publish", "place__path"))
     gate.register(Issue, IssuePolicy())
     gate.register(Article, ArticlePolicy())

@@ -8,26 +8,26 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.press.models import Article, State
 from mulin.apps.press.rules.blocks import words
-from mulin.core.places.queries import community_path
+from mulin.core.places.queries import get_community_path
 from mulin.core.records import search
-from mulin.core.records.search import Kind, Text
+from mulin.core.records.search import SearchKind, SearchText
 
 ARTICLE = "article"
 
 
-def _texts(keys: Sequence[int] | None) -> Iterator[Text]:
+def _texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
     rows = Article.objects.filter(state=State.PUBLISHED).order_by("pk")
     rows = rows if keys is None else rows.filter(pk__in=keys)
     for row in rows.iterator(chunk_size=500):
         said = "\n".join([row.title, row.title_en, row.deck, row.byline, *words(row.parts)])
-        yield Text(row.pk, said, [community_path(row.place_path)])
+        yield SearchText(row.pk, said, [get_community_path(row.place_path)])
 
 
 def refresh(article: Article) -> None:
     """Update an article in the search index, removing it once it is withdrawn."""
-    search.refresh(ARTICLE, [article.pk])
+    search.refresh_search_index(ARTICLE, [article.pk])
 
 
 def register() -> None:
     published = Article.objects.filter(state=State.PUBLISHED)
-    search.register(Kind(ARTICLE, _("文章"), published.count, _texts, ("title", "deck", "byline", "blocks")))
+    search.register(SearchKind(ARTICLE, _("文章"), published.count, _texts, ("title", "deck", "byline", "blocks")))

@@ -22,8 +22,8 @@ from mulin.apps.privacy.rules import QUESTIONS
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
-from mulin.core.refusals import need
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require
 
 
 def name_controller(*, name: str, address: str, contact: str, recipients: str, by: Viewer, now: datetime) -> Controller:
@@ -49,14 +49,14 @@ def fill(
     """Store a filled-in compliance sheet together with a snapshot of the system's current figures."""
     if not by.can_somewhere(VERB):
         raise Http404
-    need(subject.strip() and all(answers.get(name, "").strip() for name in QUESTIONS[kind]), _("每一项都要填。"))
-    need(kind != Kind.AUDIT or year <= local_day(now).year, _("这一年还没有到，不能审计。"))
-    approvers = queries.staff_with({VERB}, local_day(now)).keys() - {by.ref}
+    require(subject.strip() and all(answers.get(name, "").strip() for name in QUESTIONS[kind]), _("每一项都要填。"))
+    require(kind != Kind.AUDIT or year <= to_local_date(now).year, _("这一年还没有到，不能审计。"))
+    approvers = queries.staff_with({VERB}, to_local_date(now)).keys() - {by.ref}
     # Nobody on a sheet's staff list may approve it, so at least one approver must stay off the list.
-    need(not approvers or approvers - set(staff), _("能审批的人都在名单上。请留出一位，另填一份。"))
+    require(not approvers or approvers - set(staff), _("能审批的人都在名单上。请留出一位，另填一份。"))
     facts = canon.dumps(queries.facts(kind, year, staff))
     with transaction.atomic():
-        if (earlier := idempotency.claim(key and f"sheet:{key}", now=now)) is not None:
+        if (earlier := idempotency.claim_form_token(key and f"sheet:{key}", now=now)) is not None:
             return Sheet.objects.get(uuid=earlier)
         row = Sheet.objects.create(
             kind=kind,
@@ -68,17 +68,17 @@ def fill(
             made_by=by.ref,
             made_at=now,
         )
-        idempotency.settle(key and f"sheet:{key}", str(row.uuid))
+        idempotency.store_form_token_result(key and f"sheet:{key}", str(row.uuid))
     return row
 
 
 def decide(*, uuid: UUID, approved: bool, note: str, by: Viewer, now: datetime) -> None:
     """Approve or return a compliance sheet that somebody else filled in."""
     with transaction.atomic():
-        row = gate.get(Sheet.objects.select_for_update(), by, "read", uuid=uuid)
-        need(row.approved is None, _("这份表已经有人定过了。"))
-        need(by.ref not in {row.made_by, *row.staff.split()}, _("填表的人和名单上的人不能审批，请换一位。"))
-        need(approved or note.strip(), _("请写明要改什么。"))
+        row = gate.get_visible_or_404(Sheet.objects.select_for_update(), by, "read", uuid=uuid)
+        require(row.approved is None, _("这份表已经有人定过了。"))
+        require(by.ref not in {row.made_by, *row.staff.split()}, _("填表的人和名单上的人不能审批，请换一位。"))
+        require(approved or note.strip(), _("请写明要改什么。"))
         row.approved, row.note, row.decided_by, row.decided_at = approved, note, by.ref, now
         row.save()
 
@@ -86,8 +86,10 @@ def decide(*, uuid: UUID, approved: bool, note: str, by: Viewer, now: datetime) 
 def file(*, uuid: UUID, authority: str, on: date, by: Viewer, now: datetime) -> None:
     """Record that an approved audit was submitted to an authority."""
     with transaction.atomic():
-        row = gate.get(Sheet.objects.select_for_update(), by, "read", uuid=uuid)
-        need(row.unfiled, _("这份表不在等报送。"))
-        need(local_day(row.decided_at or now) <= on <= local_day(now), _("报送的日子要在批准那天和今天之间。"))
+        row = gate.get_visible_or_404(Sheet.objects.select_for_update(), by, "read", uuid=uuid)
+        require(row.unfiled, _("这份表不在等报送。"))
+        require(
+            to_local_date(row.decided_at or now) <= on <= to_local_date(now), _("报送的日子要在批准那天和今天之间。")
+        )
         row.filed_with, row.filed_on = authority, on
         row.save()

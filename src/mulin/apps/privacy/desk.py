@@ -20,24 +20,24 @@ from mulin.apps.privacy.models import Kind, Sheet
 from mulin.apps.privacy.owed import audit_year, filter_awaiting_revision
 from mulin.apps.privacy.policies import VERB
 from mulin.core import gate
-from mulin.core.access.naming import names
+from mulin.core.access.naming import get_public_actor_names
 from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Cell,
     ChoiceFilter,
     Column,
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
     SearchFilter,
-    Subject,
     TimelineItem,
-    match_any,
+    build_any_choice_filter,
     serve_action,
     serve_list,
     serve_record,
@@ -59,10 +59,10 @@ def _build_status_cell(row: Sheet) -> Cell:
     )
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def overview(request: Request) -> HttpResponse:
     """List the compliance sheets, with the form for the data controller named in the privacy notice."""
-    rows = gate.visible(Sheet.objects.order_by("-pk"), request.viewer, "list")
+    rows = gate.filter_visible(Sheet.objects.order_by("-pk"), request.viewer, "list")
     controller = Action(
         _("设置负责单位"),
         lambda form: actions.name_controller(by=request.viewer, now=timezone.now(), **form.cleaned_data),
@@ -74,7 +74,7 @@ def overview(request: Request) -> HttpResponse:
     listing = Listing(
         title=TITLE,
         rows=rows,
-        views=[ListView(_("全部")), *(ListView(label, f"?state={state}") for state, (label, _rule) in STATES.items())],
+        views=[ListTab(_("全部")), *(ListTab(label, f"?state={state}") for state, (label, _rule) in STATES.items())],
         filters=[
             SearchFilter(_("涉及的工作"), ["subject"], storable=True),
             ChoiceFilter("kind", _("类别"), Kind.choices),
@@ -82,7 +82,7 @@ def overview(request: Request) -> HttpResponse:
                 "state",
                 _("状态"),
                 [(state, one[0]) for state, one in STATES.items()],
-                apply=match_any(lambda state: STATES[state][1]),
+                apply=build_any_choice_filter(lambda state: STATES[state][1]),
             ),
         ],
         columns=[
@@ -94,7 +94,7 @@ def overview(request: Request) -> HttpResponse:
             Column(gettext_lazy("状态"), _build_status_cell),
             Column(gettext_lazy("类别"), lambda row: row.get_kind_display(), sort="kind"),
             Column(gettext_lazy("年份"), lambda row: str(row.year), sort="year"),
-            Column(gettext_lazy("填表日期"), lambda row: local_day(row.made_at), sort="made_at"),
+            Column(gettext_lazy("填表日期"), lambda row: to_local_date(row.made_at), sort="made_at"),
         ],
         actions={"controller": controller},
         default_post="controller",
@@ -111,13 +111,13 @@ def overview(request: Request) -> HttpResponse:
 
 def _find_returned(request: Request, kind: str) -> Sheet | None:
     """Return the sheet that `?from=` names, or else the last one that she has still to revise."""
-    rows = gate.visible(Sheet.objects.filter(kind=kind, approved=False), request.viewer, "read").order_by("pk")
+    rows = gate.filter_visible(Sheet.objects.filter(kind=kind, approved=False), request.viewer, "read").order_by("pk")
     if named := request.GET.get("from"):
         return next((row for row in rows if str(row.uuid) == named), None)
     return rows.filter(filter_awaiting_revision(request.viewer)).last()
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def new(request: Request, kind: str) -> HttpResponse:
     """Show the form for a new compliance sheet, prefilled from the latest of its kind if that was returned."""
     if kind not in Kind.values:
@@ -134,7 +134,7 @@ def new(request: Request, kind: str) -> HttpResponse:
         row = actions.fill(kind=kind, answers=answers, by=request.viewer, now=timezone.now(), **data)
         return reverse("data_protection:sheet", args=[row.uuid])
 
-    subject = Subject(
+    subject = ActionSubject(
         title=TITLE,
         url=reverse("data_protection:desk"),
         facts="privacy/new_facts.html",
@@ -156,7 +156,7 @@ def new(request: Request, kind: str) -> HttpResponse:
 
 
 def _list_history(row: Sheet) -> list[TimelineItem]:
-    who = names([row.made_by, row.decided_by])
+    who = get_public_actor_names([row.made_by, row.decided_by])
     items = [TimelineItem(row.made_at, pgettext("history", "提交审核"), who.get(row.made_by, ""), icon="send")]
     if row.decided_at:
         title, icon = (_("批准"), "check") if row.approved else (_("退回修改"), "undo-2")
@@ -166,10 +166,10 @@ def _list_history(row: Sheet) -> list[TimelineItem]:
     return items[::-1]
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def sheet(request: Request, uuid: UUID) -> HttpResponse:
     """Show one compliance sheet with its next step: approval, filing or resubmission."""
-    row = gate.get(Sheet.objects.all(), request.viewer, "read", uuid=uuid)
+    row = gate.get_visible_or_404(Sheet.objects.all(), request.viewer, "read", uuid=uuid)
     how: dict[str, Any] = {"uuid": uuid, "by": request.viewer, "now": timezone.now()}
     decides = row.approved is None and request.viewer.ref not in {row.made_by, *row.staff.split()}
     found = {
@@ -215,10 +215,10 @@ def sheet(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, record, found, next_step=step, links=[printing])
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def sheet_pdf(request: Request, uuid: UUID) -> HttpResponse:
     """Download a compliance sheet as a PDF with lines for signatures."""
-    row = gate.get(Sheet.objects.all(), request.viewer, "print", uuid=uuid)
+    row = gate.get_visible_or_404(Sheet.objects.all(), request.viewer, "print", uuid=uuid)
     return paper.pdf(
         row.get_kind_display(), queries.sections(row), today=timezone.localdate(), signing=[_("填表人"), _("审批人")]
     )

@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.privacy.models import Controller, Kind
 from mulin.apps.privacy.queries import staff_with
 from mulin.apps.privacy.rules import QUESTIONS
-from mulin.core.fields import DayField, TokenField, WholeField
+from mulin.core.fields import DayField, TokenField, WholeNumberField
 
 ControllerForm = forms.modelform_factory(
     Controller,
@@ -25,7 +25,7 @@ class SheetForm(forms.Form):
     """The form with the questions of one kind of compliance sheet."""
 
     subject = forms.CharField(label=_("涉及的工作"), max_length=80, help_text=_("整张表都不要写居民的名字。"))
-    year = WholeField(label=_("年份"), min_value=2000, max_value=2100)
+    year = WholeNumberField(label=_("年份"), min_value=2000, max_value=2100)
     key = TokenField(max_length=60, required=False)
 
     def __init__(self, *args: Any, kind: str, today: date, **kwargs: Any) -> None:

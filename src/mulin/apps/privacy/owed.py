@@ -17,7 +17,7 @@ from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 DECEMBER = 12
 TIME = timedelta(days=15)  # a local custom
@@ -30,7 +30,7 @@ def audit_year(today: date) -> int:
 
 def _audit(_viewer: Viewer, now: datetime) -> QuerySet[Place]:
     """Return the sub-district's row as a stand-in for the task if the annual audit is missing."""
-    year = audit_year(local_day(now))
+    year = audit_year(to_local_date(now))
     done = Sheet.objects.filter(kind=Kind.AUDIT, year=year).exclude(approved=False)
     rows = Place.objects.filter(
         Exists(minors(year).filter(added_at__year__lte=year)), ~Exists(done), kind=PlaceKind.STREET
@@ -57,12 +57,12 @@ def _sheets(viewer: Viewer, _now: datetime) -> QuerySet[Sheet]:
     undecided = Q(approved=None) & ~Q(made_by=viewer.ref) & ~Q(staff__contains=viewer.ref)
     returned = filter_awaiting_revision(viewer)
     unfiled = Q(kind=Kind.AUDIT, approved=True, filed_on=None)
-    return gate.visible(Sheet.objects.filter(undecided | returned | unfiled), viewer, "list")
+    return gate.filter_visible(Sheet.objects.filter(undecided | returned | unfiled), viewer, "list")
 
 
 def register() -> None:
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="privacy.audit",
             title=_("填报年度审计"),
             verb=VERB,
@@ -72,7 +72,7 @@ def register() -> None:
             key="year",
             url=lambda _key: reverse("data_protection:new", args=[Kind.AUDIT]),
         ),
-        owed.Kind(
+        owed.TaskType(
             name="privacy.sheet",
             title=_("办理评估表单"),
             verb=VERB,

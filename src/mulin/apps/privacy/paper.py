@@ -10,9 +10,9 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.privacy.queries import Section, controller
 from mulin.core.exports import NOBODY
-from mulin.core.language import in_english
-from mulin.core.pdf_response import as_pdf
-from mulin.core.places.queries import duty_phone, street
+from mulin.core.language import is_english_active
+from mulin.core.pdf_response import render_pdf_response
+from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.engines import typeset
 from mulin.engines.typeset import blocks
 
@@ -32,8 +32,8 @@ def pdf(title: str, sections: Sequence[Section], *, today: date, signing: Sequen
         community=controller().name,
         title=title,
         blocks=parts,
-        phone=duty_phone(street()),
+        phone=choose_duty_phone(find_subdistrict()),
         day=today,
-        english=in_english(),
+        english=is_english_active(),
     )
-    return as_pdf("record", record, file="privacy", discloses=NOBODY)
+    return render_pdf_response("record", record, file="privacy", discloses=NOBODY)

@@ -16,18 +16,17 @@ from mulin.apps.privacy.models import Controller, Kind, Sheet
 from mulin.apps.privacy.purposes import PURPOSES
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Look, RoleGrant
-from mulin.core.access.naming import names, names_for_her
-from mulin.core.groups.models import Group
-from mulin.core.groups.models import Kind as GroupKind
+from mulin.core.access.naming import get_actor_names_for_subject, get_public_actor_names
+from mulin.core.groups.models import Group, GroupKind
 from mulin.core.people import personal_data
 from mulin.core.people.actions.rights import ANSWER_DAYS
-from mulin.core.people.consent import CHILD
-from mulin.core.people.mark_kinds import list_kinds_at
+from mulin.core.people.consent import CONSENT_AGE
+from mulin.core.people.mark_kinds import list_mark_kinds_at
 from mulin.core.people.models import Consent, Person, Purpose
 from mulin.core.places.models import Place
-from mulin.core.places.queries import street
+from mulin.core.places.queries import find_subdistrict
 from mulin.core.records import retention
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 Facts = list[tuple[str, str]]
 
@@ -46,13 +45,13 @@ def controller() -> Controller:
     if entered := Controller.objects.order_by("pk").last():
         return entered
     office = Group.objects.filter(kind=GroupKind.OFFICE, ended_on=None).order_by("pk").first()
-    whole = street()
+    whole = find_subdistrict()
     return Controller(name=office.title if office else _("街道办事处"), contact=whole.phone if whole else "")
 
 
 def _describe_marks() -> Section:
     """Build the notice's section on the kinds of resident marks, each with purpose, ground and review period."""
-    kinds = list_kinds_at([""])
+    kinds = list_mark_kinds_at([""])
     own = {kind.place_path for kind in kinds if not kind.is_shipped}
     places = {place.path: place.title for place in Place.objects.filter(path__in=own)}
     said = _("用途：%(purpose)s。依据：%(ground)s。每 %(months)s 个月核实一次。")
@@ -102,25 +101,31 @@ def notice(today: date) -> list[Section]:
     children = [
         _("登记孩子的帮扶情况，刊登孩子的照片，都要监护人同意；孩子自己答应的不算。监护人请先到窗口登记。"),
         _("孩子的资料由监护人来查、改、删，同意也可以随时收回。"),
-        _("只登记了出生年份、没有登记生日的，孩子满 %(age)s 周岁的那一整年，仍然照这个规则办。") % {"age": CHILD},
+        _("只登记了出生年份、没有登记生日的，孩子满 %(age)s 周岁的那一整年，仍然照这个规则办。") % {"age": CONSENT_AGE},
         _("孩子受到侵害或者有危险，我们依法马上报告，不用等监护人同意。"),
     ]
     return [
         Section("holder", _("谁保管您的资料"), facts=[fact for fact in who if fact[1]]),
         Section("readers", _("谁看得到"), readers),
         Section("rights", _("您的权利"), rights),
-        Section("children", _("未满 %(age)s 周岁的孩子") % {"age": CHILD}, children),
+        Section("children", _("未满 %(age)s 周岁的孩子") % {"age": CONSENT_AGE}, children),
         Section(
             "kinds",
             _("记些什么，做什么用"),
-            facts=[(str(part.title), str(PURPOSES.get(part.name, ""))) for part in personal_data.every()],
+            facts=[
+                (str(part.title), str(PURPOSES.get(part.name, "")))
+                for part in personal_data.list_personal_data_stores()
+            ],
         ),
         _describe_marks(),
         Section(
             "periods",
             _("留多久"),
             [_("从事情结束算起。档案到期，经两个人鉴定、批准才销毁；别的到期自动删除。")],
-            [(str(one.kept.title), one.span) for one in sorted(retention.periods(on=today), key=lambda one: -one.days)],
+            [
+                (str(one.kept.title), one.span)
+                for one in sorted(retention.list_retention_periods(on=today), key=lambda one: -one.days)
+            ],
         ),
     ]
 
@@ -147,7 +152,7 @@ def _audit(year: int) -> Facts:
         kind=Kind.ACCESS, year=year, approved=True, decided_at__lte=OuterRef("at"), staff__contains=OuterRef("viewer")
     )
     unapproved = set(looks.filter(~Exists(approvals)).values_list("viewer", flat=True))
-    who = names_for_her(unapproved)
+    who = get_actor_names_for_subject(unapproved)
     return [
         (gettext_noop("登记的未成年人"), str(young.count())),
         (
@@ -164,7 +169,7 @@ def facts(kind: str, year: int, staff: Sequence[str] = ()) -> Facts:
     if kind == Kind.AUDIT:
         return _audit(year)
     if kind == Kind.ACCESS:
-        who = names(staff)
+        who = get_public_actor_names(staff)
         return [(gettext_noop("可以查看的人"), "、".join(who.get(ref, ref) for ref in staff))] if staff else []
     agreed = Consent.objects.filter(withdrawn_at=None).values("person").distinct()
     return [
@@ -177,11 +182,11 @@ def facts(kind: str, year: int, staff: Sequence[str] = ()) -> Facts:
 
 def sections(row: Sheet) -> list[Section]:
     """Build the sections of a compliance sheet for display and printing."""
-    who, answers = names([row.made_by, row.decided_by]), json.loads(row.answers)
+    who, answers = get_public_actor_names([row.made_by, row.decided_by]), json.loads(row.answers)
     about = [(_("年份"), str(row.year)), *((_(name), value) for name, value in json.loads(row.facts))]
-    steps = [(_("填表人"), f"{who.get(row.made_by, '')} {local_day(row.made_at)}")]
+    steps = [(_("填表人"), f"{who.get(row.made_by, '')} {to_local_date(row.made_at)}")]
     if row.decided_at:
-        steps.append((_("审批人"), f"{who.get(row.decided_by, '')} {local_day(row.decided_at)} {row.note}"))
+        steps.append((_("审批人"), f"{who.get(row.decided_by, '')} {to_local_date(row.decided_at)} {row.note}"))
     if row.filed_on:
         steps.append((_("报送给哪个部门"), f"{row.filed_with} {row.filed_on}"))
     asked = [Section(key, str(title), [answers[key]]) for key, title in rules.QUESTIONS[row.kind].items()]

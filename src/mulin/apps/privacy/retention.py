@@ -14,19 +14,19 @@ THREE_YEARS = 1096
 
 
 def _due(now: datetime, days: int) -> QuerySet[Sheet]:
-    return Sheet.objects.filter(decided_at__lt=retention.before(now, days)).order_by("pk")
+    return Sheet.objects.filter(decided_at__lt=retention.compute_retention_cutoff(now, days)).order_by("pk")
 
 
 def register() -> None:
     law = _("个人信息保护法第五十六条，至少三年")
     retention.register(
-        retention.Kept(
+        retention.RetentionCategory(
             "privacy.sheets",
             _("评估、审批和审计表"),
             THREE_YEARS,
             law,
             _due,
-            retention.delete,
+            retention.delete_rows,
             floor=THREE_YEARS,
             floor_source=law,
             archive=True,

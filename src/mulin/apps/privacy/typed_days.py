@@ -10,26 +10,26 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.privacy.models import Sheet
 from mulin.core import gate
 from mulin.core.records.day_corrections import (
-    Source,
-    list_column_days,
+    CorrectableDateSource,
+    list_column_dates,
     register,
 )
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import Writer
-from mulin.core.refusals import need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import RegisterWriter
+from mulin.core.refusals import require
 
 
-def _follow(row: Sheet, _was: Mapping[str, Any], writer: Writer) -> None:
-    approved = local_day(row.decided_at or writer.now)
-    need(row.filed_on and approved <= row.filed_on, _("报送的日子要在批准那天和今天之间。"))
+def _follow(row: Sheet, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+    approved = to_local_date(row.decided_at or writer.now)
+    require(row.filed_on and approved <= row.filed_on, _("报送的日子要在批准那天和今天之间。"))
     row.save(update_fields=["filed_on"])
 
 
 register(
     Sheet,
-    Source(
-        may_correct=lambda row, by: gate.may(by, "read", row),
-        list_days=lambda row: list_column_days(row, filed_on=_("报送日期")),
+    CorrectableDateSource(
+        may_correct=lambda row, by: gate.has_permission(by, "read", row),
+        list_days=lambda row: list_column_dates(row, filed_on=_("报送日期")),
         follow=_follow,
     ),
 )

@@ -8,10 +8,10 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.privacy import paper, queries, rules
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def notice(request: Request) -> HttpResponse:
     """Show the whole privacy notice on one page."""
     return render(
@@ -19,7 +19,7 @@ def notice(request: Request) -> HttpResponse:
     )
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def notice_pdf(_request: Request) -> HttpResponse:
     """Download the privacy notice as a PDF for the counter and the notice board."""
     today = timezone.localdate()

@@ -20,46 +20,48 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 from mulin.core.records import idempotency
-from mulin.core.records.locking import locked_or_404
-from mulin.core.records.sealed import seal
-from mulin.core.refusals import need
+from mulin.core.records.locking import lock_row_or_404
+from mulin.core.records.sealed import store_sealed_text
+from mulin.core.refusals import require
 
 
 def note(*, kind: str, place: Place, text: str, by: Viewer, now: datetime, name: str = "", key: str = "") -> Report:
     """Record a case that must be reported, linked to a resident if only one in the community has the name."""
     if not by.ref:
         raise Http404
-    need(kind in Kind.values and text.strip(), _("请选是哪一种情况，并写下看到了什么。"))
+    require(kind in Kind.values and text.strip(), _("请选是哪一种情况，并写下看到了什么。"))
     with transaction.atomic():
-        if (earlier := idempotency.claim(key and f"report:{key}", now=now)) is not None:
-            return gate.get(Report.objects.all(), by, "read", uuid=earlier)
+        if (earlier := idempotency.claim_form_token(key and f"report:{key}", now=now)) is not None:
+            return gate.get_visible_or_404(Report.objects.all(), by, "read", uuid=earlier)
         named = (
-            list(Person.objects.filter(name_key=name_key(name), place_path__startswith=place.path)[:2]) if name else []
+            list(Person.objects.filter(name_key=build_name_key(name), place_path__startswith=place.path)[:2])
+            if name
+            else []
         )
         row = Report.objects.create(
             kind=kind,
             place=place,
             person=named[0] if len(named) == 1 else None,
-            words=seal(f"{name}\n{text}".strip())[0],
+            words=store_sealed_text(f"{name}\n{text}".strip())[0],
             noted_by=by.ref,
             noted_at=now,
         )
-        idempotency.settle(key and f"report:{key}", str(row.uuid))
+        idempotency.store_form_token_result(key and f"report:{key}", str(row.uuid))
     return row
 
 
 def _take(uuid: UUID, verb: str, by: Viewer) -> Report:
-    row = locked_or_404(Report, "place", uuid=uuid)
-    gate.need(by, verb, row)
-    need(row.closed_at is None, _("这一条已经有人记过结果了。"))
+    row = lock_row_or_404(Report, "place", uuid=uuid)
+    gate.require_permission(by, verb, row)
+    require(row.closed_at is None, _("这一条已经有人记过结果了。"))
     return row
 
 
 def _close(row: Report, text: str, by: Viewer, now: datetime) -> None:
-    need(text.strip(), _("请写明是谁接的报告，或者为什么不用报告。"))
-    row.outcome, row.closed_by, row.closed_at = seal(text.strip())[0], by.ref, now
+    require(text.strip(), _("请写明是谁接的报告，或者为什么不用报告。"))
+    row.outcome, row.closed_by, row.closed_at = store_sealed_text(text.strip())[0], by.ref, now
     row.save()
 
 
@@ -68,12 +70,12 @@ def reported(*, uuid: UUID, authority: str, at: datetime, text: str, by: Viewer,
     with transaction.atomic():
         row = _take(uuid, "read", by)
         allowed = AUTHORITIES[row.kind]
-        need(
+        require(
             authority in allowed,
             _("这种情况要报告给：%(whom)s。") % {"whom": _("、").join(str(one.label) for one in allowed)},
         )
-        need(at <= now, _("报告的时间还没有到。请先报告，再来记。"))
-        need(at.year >= row.noted_at.year - 1, _("报告的时间太早了，请核对年份。"))
+        require(at <= now, _("报告的时间还没有到。请先报告，再来记。"))
+        require(at.year >= row.noted_at.year - 1, _("报告的时间太早了，请核对年份。"))
         row.authority, row.reported_at = authority, at
         _close(row, text, by, now)
 
@@ -82,5 +84,5 @@ def dismiss(*, uuid: UUID, text: str, by: Viewer, now: datetime) -> None:
     """Close a mandatory report as a mistake or duplicate; the person who recorded it may not do this."""
     with transaction.atomic():
         row = _take(uuid, WORK, by)
-        need(row.noted_by != by.ref, _("这一条是您记的，要另一位同事核实以后才能撤销。"))
+        require(row.noted_by != by.ref, _("这一条是您记的，要另一位同事核实以后才能撤销。"))
         _close(row, text, by, now)

@@ -11,14 +11,14 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.reporting.models import Kind
 from mulin.apps.reporting.rules import AUTHORITIES
 from mulin.core.fields import MomentField, TokenField
-from mulin.core.places.queries import communities
+from mulin.core.places.queries import list_communities
 
 
 class NoteForm(forms.Form):
     """The form for recording a case that must be reported: its kind, place, person and what was seen."""
 
     kind = forms.ChoiceField(label=_("情况类别"), choices=Kind.choices, widget=forms.RadioSelect)
-    place = forms.ModelChoiceField(label=_("哪个社区或村"), queryset=communities(), to_field_name="path")
+    place = forms.ModelChoiceField(label=_("哪个社区或村"), queryset=list_communities(), to_field_name="path")
     name = forms.CharField(label=_("需要保护或救助的人叫什么"), max_length=120, required=False)
     text = forms.CharField(
         label=_("住在哪里，看到、听到了什么"), max_length=2000, widget=forms.Textarea(attrs={"rows": 4})

@@ -13,8 +13,8 @@ from mulin.apps.reporting.rules import PROVISIONS
 from mulin.core import gate
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
-from mulin.core.places.list_filters import build_level_filters
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.list_filters import build_exact_place_filters
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,
@@ -23,8 +23,8 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
-    match_any,
+    ListTab,
+    build_any_choice_filter,
     serve_list,
 )
 
@@ -38,7 +38,7 @@ STATES = {
 
 def find_reports(viewer: Viewer) -> QuerySet[Report]:
     """Return the mandatory reports that the viewer may list, open ones first."""
-    rows = gate.visible(Report.objects.select_related("place"), viewer, "list")
+    rows = gate.filter_visible(Report.objects.select_related("place"), viewer, "list")
     return rows.order_by(F("closed_at").desc(nulls_first=True), "pk")
 
 
@@ -49,7 +49,7 @@ def build_status_cell(row: Report) -> Cell:
     return Cell(STATES["reported"][0], style="state state--done") if row.authority else Cell(STATES["dismissed"][0])
 
 
-@page(verb=WORK)
+@declare_page_access(verb=WORK)
 def list_reports(request: Request) -> HttpResponse:
     """List the mandatory reports of the viewer's communities."""
     rows = find_reports(request.viewer)
@@ -58,18 +58,18 @@ def list_reports(request: Request) -> HttpResponse:
         title=TITLE,
         rows=rows,
         views=[
-            ListView(_("全部")),
-            *(ListView(label, f"?state={state}", counts.get(state)) for state, (label, _rule) in STATES.items()),
+            ListTab(_("全部")),
+            *(ListTab(label, f"?state={state}", counts.get(state)) for state, (label, _rule) in STATES.items()),
         ],
         filters=[
             ChoiceFilter(
                 "state",
                 _("状态"),
                 [(state, one[0]) for state, one in STATES.items()],
-                apply=match_any(lambda state: STATES[state][1]),
+                apply=build_any_choice_filter(lambda state: STATES[state][1]),
             ),
             ChoiceFilter("kind", _("类别"), Kind.choices),
-            *build_level_filters(request.viewer, WORK, "place__path"),
+            *build_exact_place_filters(request.viewer, WORK, "place__path"),
             DateFilter(_("登记日期"), "noted_at__date"),
         ],
         columns=[

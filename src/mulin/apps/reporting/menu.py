@@ -2,13 +2,13 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 
 register(
-    Entry(
+    MenuEntry(
         "reporting:desk",
         pgettext_lazy("menu", "强制报告"),
-        Group.CARE,
+        MenuGroup.CARE,
         50,
         verbs=("care.work",),
         near=("/must-report/",),

@@ -17,12 +17,12 @@ from mulin.core.records import owed
 
 
 def _open(viewer: Viewer, _now: datetime) -> QuerySet[Report]:
-    return gate.visible(Report.objects.filter(closed_at=None), viewer, "list")
+    return gate.filter_visible(Report.objects.filter(closed_at=None), viewer, "list")
 
 
 def register() -> None:
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="reporting.report",
             title=_("立即报告并登记"),
             verb=WORK,

@@ -16,24 +16,24 @@ from mulin.apps.reporting.models import Report
 from mulin.core.gate import Viewer
 from mulin.core.people import merging, personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 
 TITLE = gettext_lazy("依法留存的工作记录")
 STAYS = gettext_lazy("是履行法定义务的凭据，保存期满以前不能删")
 
 
-def _lines(person: Person) -> Iterator[Row]:
+def _lines(person: Person) -> Iterator[PersonalDataRow]:
     if Report.objects.filter(person=person).exists():
-        yield Row(None, str(TITLE), _("内容保密"), "", str(STAYS))
+        yield PersonalDataRow(None, str(TITLE), _("内容保密"), "", str(STAYS))
 
 
-def _fates(person: Person) -> Iterator[Fate]:
-    yield Fate(Report.objects.filter(person=person), str(STAYS))
+def _fates(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(Report.objects.filter(person=person), str(STAYS))
 
 
-def _forget(person: Person, _by: Viewer, _now: datetime) -> Done:
+def _forget(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
     count = Report.objects.filter(person=person).update(person=None)
-    return Done(0, ((count, str(STAYS)),) if count else ())
+    return ErasureResult(0, ((count, str(STAYS)),) if count else ())
 
 
 def register() -> None:
@@ -41,4 +41,4 @@ def register() -> None:
     personal_data.register(
         "statutory", TITLE, lines=_lines, fates=_fates, erase=_forget, covers=["reporting.Report"], rank=27
     )
-    merging.register("reporting", merging.Part(moves=("reporting.Report.person",)))
+    merging.register("reporting", merging.MergeRules(moves=("reporting.Report.person",)))

@@ -7,7 +7,7 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from mulin.apps.reporting.models import Report
 from mulin.core import gate
 from mulin.core.access.models import RoleGrant
-from mulin.core.access.naming import uuids_of
+from mulin.core.access.naming import parse_ref_uuids
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
@@ -24,7 +24,7 @@ def _noted_by(viewer: Viewer) -> Q:
     held_then = RoleGrant.objects.filter(
         Q(ends_on=None) | Q(ends_on__gte=day),
         Q(ended_at=None) | Q(ended_at__gte=OuterRef("noted_at")),
-        login__uuid__in=uuids_of([viewer.ref], "login:"),
+        login__uuid__in=parse_ref_uuids([viewer.ref], "login:"),
         starts_on__lte=day,
     )
     if viewer.grants:

@@ -10,14 +10,14 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.reporting.models import Report
 from mulin.core.records import retention
-from mulin.core.records.sealed import shred
+from mulin.core.records.sealed import erase_sealed_text
 
 THIRTY_YEARS = 10_958
 
 
 def _due(now: datetime, days: int) -> QuerySet[Report]:
     return (
-        Report.objects.filter(closed_at__lt=retention.before(now, days))
+        Report.objects.filter(closed_at__lt=retention.compute_retention_cutoff(now, days))
         .select_related("words", "outcome")
         .order_by("pk")
     )
@@ -26,12 +26,14 @@ def _due(now: datetime, days: int) -> QuerySet[Report]:
 def _remove(rows: Sequence[Report], now: datetime) -> int:
     for row in rows:
         for text in filter(None, (row.words, row.outcome)):
-            shred(text, now=now)
-    return retention.delete(rows, now)
+            erase_sealed_text(text, now=now)
+    return retention.delete_rows(rows, now)
 
 
 def register() -> None:
     source = _("比照救助材料留三十年，年限是本地定的")
     retention.register(
-        retention.Kept("reporting.reports", _("强制报告"), THIRTY_YEARS, source, _due, _remove, archive=True)
+        retention.RetentionCategory(
+            "reporting.reports", _("强制报告"), THIRTY_YEARS, source, _due, _remove, archive=True
+        )
     )

@@ -19,12 +19,12 @@ from mulin.apps.reporting.models import Report
 from mulin.apps.reporting.policies import WORK
 from mulin.apps.reporting.rules import PROVISIONS
 from mulin.core import gate
-from mulin.core.access.actions import look
-from mulin.core.access.naming import names_for_her
+from mulin.core.access.actions import log_access
+from mulin.core.access.naming import get_actor_names_for_subject
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
-from mulin.core.submit import status, submit
-from mulin.core.workbench import Action, Link, Record, Subject, TimelineItem, serve_action, serve_record
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.submit import get_form_status_code, refusal_as_form_error
+from mulin.core.workbench import Action, ActionSubject, Link, Record, TimelineItem, serve_action, serve_record
 
 ROWS = 25
 
@@ -33,7 +33,7 @@ def _link_home(viewer: Viewer) -> Link:
     return Link(TITLE, reverse("reporting:desk" if viewer.can_somewhere(WORK) else "reporting:new"))
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def new(request: Request) -> HttpResponse:
     """Show the form for recording a case to report, for workers and for helpers who sign in with a card."""
     viewer = request.viewer
@@ -53,16 +53,16 @@ def new(request: Request) -> HttpResponse:
             button=_("保存"),
             intro="reporting/calls.html",
         )
-        subject = Subject(title=TITLE, url=home, facts="reporting/new_facts.html", context=lambda: context)
+        subject = ActionSubject(title=TITLE, url=home, facts="reporting/new_facts.html", context=lambda: context)
         return serve_action(request, subject, action)
     form = build_form(request.POST if request.method == "POST" else None)
     if form.is_valid():
         return redirect(note(form))
-    return render(request, "reporting/new.html", {**context, "form": form}, status=status(request))
+    return render(request, "reporting/new.html", {**context, "form": form}, status=get_form_status_code(request))
 
 
 def _list_history(row: Report) -> list[TimelineItem]:
-    who = names_for_her([row.noted_by, row.closed_by])
+    who = get_actor_names_for_subject([row.noted_by, row.closed_by])
     items = [TimelineItem(row.noted_at, _("登记情况"), who.get(row.noted_by, ""), quote=row.words.text, icon="inbox")]
     if row.closed_at and row.outcome:
         title = (
@@ -90,7 +90,7 @@ def _serve_staff(request: Request, row: Report) -> HttpResponse:
             intro="reporting/calls.html",
         )
     }
-    if gate.may(viewer, WORK, row):
+    if gate.has_permission(viewer, WORK, row):
         found["dismiss"] = Action(
             _("核实后撤销"),
             lambda form: actions.dismiss(**how, **form.cleaned_data),
@@ -121,21 +121,21 @@ def _serve_witness(request: Request, row: Report) -> HttpResponse:
     """Serve the page on which an author without a staff role reads her report and records whom she told."""
     form = ReportedForm(request.POST if request.method == "POST" else None, kind=row.kind)
     if form.is_valid():
-        with submit(form):
+        with refusal_as_form_error(form):
             actions.reported(uuid=row.uuid, by=request.viewer, now=timezone.now(), **form.cleaned_data)
             return redirect("reporting:report", row.uuid)
-    who = names_for_her([row.noted_by, row.closed_by])
+    who = get_actor_names_for_subject([row.noted_by, row.closed_by])
     context = {"row": row, "form": form, "noted_by": who.get(row.noted_by, ""), "closed_by": who.get(row.closed_by, "")}
-    return render(request, "reporting/report.html", context, status=status(request))
+    return render(request, "reporting/report.html", context, status=get_form_status_code(request))
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def report(request: Request, uuid: UUID) -> HttpResponse:
     """Show one mandatory report and log the access.
 
     The access is logged under the report, because the person's own log would reveal the reporter.
     """
     viewer = request.viewer
-    row = gate.get(Report.objects.select_related("place", "words", "outcome"), viewer, "read", uuid=uuid)
-    with look(subjects=[row.uuid], field="care", purpose="强制报告", by=viewer, now=timezone.now()):
+    row = gate.get_visible_or_404(Report.objects.select_related("place", "words", "outcome"), viewer, "read", uuid=uuid)
+    with log_access(subjects=[row.uuid], field="care", purpose="强制报告", by=viewer, now=timezone.now()):
         return _serve_staff(request, row) if viewer.grants else _serve_witness(request, row)

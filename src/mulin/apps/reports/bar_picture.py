@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from PIL import Image, ImageDraw, ImageFont
 
-from mulin.core.bars import WIDTH, widths
+from mulin.core.bars import WIDTH, compute_bar_widths
 from mulin.engines.typeset import FontBook
 
 WIDE, ROW, LETTER, GAP = 1840, 76, 48, 24  # pixels: 156 mm at 300 an inch, letters of 12 point
@@ -24,7 +24,9 @@ def png(rows: Sequence[tuple[str, int, bool]]) -> bytes:
     room = WIDE - left - 2 * GAP - max(font.getlength(str(n)) for _name, n, _filled in rows)
     image = Image.new("L", (WIDE, ROW * len(rows)), "white")
     draw = ImageDraw.Draw(image)
-    for row, ((name, n, filled), width) in enumerate(zip(rows, widths([one[1] for one in rows]), strict=True)):
+    for row, ((name, n, filled), width) in enumerate(
+        zip(rows, compute_bar_widths([one[1] for one in rows]), strict=True)
+    ):
         middle, right = row * ROW + ROW // 2, left + round(room * width / WIDTH)
         draw.text((left - GAP, middle), name, "black", small, anchor="rm")
         box = (left, middle - LETTER // 2, right, middle + LETTER // 2)

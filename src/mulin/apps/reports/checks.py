@@ -10,7 +10,7 @@ from mulin.apps.reports.models import Brief
 from mulin.core.records import checks
 from mulin.core.records.checks import Finding
 from mulin.core.records.models import Entry
-from mulin.core.records.writing import lines_of
+from mulin.core.records.writing import load_thread_entries
 
 SAID = ("brief_published", "brief_answered")
 
@@ -20,7 +20,7 @@ def _briefs() -> Iterator[int | Finding]:
     heads = {*Brief.objects.values_list("head", flat=True)}
     known = {canon.GENESIS, *Entry.objects.filter(hash__in=heads).values_list("hash", flat=True)}
     for brief in Brief.objects.select_related("thread").order_by("pk").iterator():
-        said = {line.verb: line.payload for line in lines_of(brief.thread) if line.verb in SAID}
+        said = {line.verb: line.payload for line in load_thread_entries(brief.thread) if line.verb in SAID}
         for what in _wrong(brief, said, known):
             yield Finding(brief.thread.number, what)
         yield 1

@@ -8,7 +8,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 
 
 def _published(fact: dict[str, Any]) -> tuple[str, str]:
@@ -24,6 +24,6 @@ TELL: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
 }
 
 
-def tell(line: Line) -> tuple[str, str]:
+def tell(line: EntryData) -> tuple[str, str]:
     """Return the headline and detail text of a brief's register entry."""
     return TELL[line.verb](line.payload)

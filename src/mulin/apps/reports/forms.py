@@ -9,7 +9,7 @@ from mulin.apps.reports.actions.brief import Asking
 from mulin.apps.reports.rules.brief import LONGEST_ANSWER, LONGEST_ASK
 from mulin.apps.reports.rules.month import LONGEST_NOTE
 from mulin.core.fields import DayField, TokenForm
-from mulin.core.places.choosing import WithPlaces
+from mulin.core.places.choosing import PlaceChoicesMixin
 from mulin.core.places.models import Place
 
 
@@ -32,7 +32,7 @@ class AskingForm(TokenForm):
         return Asking(data["title"], data["asked"], data["ask"])
 
 
-class NewForm(WithPlaces, AskingForm):
+class NewForm(PlaceChoicesMixin, AskingForm):
     """A form for a new brief and the place it concerns."""
 
     place = forms.ModelChoiceField(

@@ -2,25 +2,25 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 
 register(
-    Entry(
+    MenuEntry(
         "reports:office",
         pgettext_lazy("menu", "街道概览"),
-        Group.WORKBENCH,
+        MenuGroup.WORKBENCH,
         20,
         verbs=("office.see",),
         near=("/desk/topics/", "/desk/categories/"),
     ),
-    Entry(
+    MenuEntry(
         "reports:community",
         pgettext_lazy("menu", "社区概览"),
-        Group.WORKBENCH,
+        MenuGroup.WORKBENCH,
         30,
         when=lambda viewer: not viewer.can_somewhere("office.see"),
         near=("/office/rows/",),
     ),
-    Entry("reports:month_now", pgettext_lazy("menu", "月报"), Group.WORKBENCH, 35),
-    Entry("reports:briefs_desk", pgettext_lazy("menu", "建议上报"), Group.MEETINGS, 60, verbs=("brief.write",)),
+    MenuEntry("reports:month_now", pgettext_lazy("menu", "月报"), MenuGroup.WORKBENCH, 35),
+    MenuEntry("reports:briefs_desk", pgettext_lazy("menu", "建议上报"), MenuGroup.MEETINGS, 60, verbs=("brief.write",)),
 )

@@ -32,9 +32,9 @@ from mulin.apps.reports.queries.month_report import Line, Report
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import Which
-from mulin.core.language import in_english
-from mulin.core.places.queries import community_title
-from mulin.core.records.days import local_day
+from mulin.core.language import is_english_active
+from mulin.core.places.queries import get_community_title
+from mulin.core.records.days import to_local_date
 from mulin.engines.typeset import NoFont
 
 BODY, HEADS, LATIN = "仿宋", "黑体", "Times New Roman"  # WPS and Word both come with these
@@ -161,7 +161,7 @@ def _heading(document: Document, title: str, n: int) -> None:
     """Add the heading of part `n`, counted from zero."""
     if document.element.body[-2].tag == qn("w:tbl"):
         document.add_paragraph(style=SMALL)
-    document.add_heading(f"{n + 1}. {title}" if in_english() else f"{NUMERALS[n]}、{title}", level=1)
+    document.add_heading(f"{n + 1}. {title}" if is_english_active() else f"{NUMERALS[n]}、{title}", level=1)
 
 
 def _opening(document: Document, report: Report, where: str) -> None:
@@ -245,7 +245,7 @@ def _details(document: Document, report: Report, code: str, site: str) -> None:
 
 
 def _full(moment: datetime) -> str:
-    return dateformat.format(local_day(moment), _("Y年n月j日"))
+    return dateformat.format(to_local_date(moment), _("Y年n月j日"))
 
 
 def _rates(document: Document, report: Report, site: str) -> None:
@@ -272,7 +272,7 @@ def _rates(document: Document, report: Report, site: str) -> None:
 def _decided(document: Document, report: Report) -> None:
     for item in report.decided:
         day = _full(item.meeting.starts_at or report.made_at)
-        said = {"day": day, "where": community_title(item.meeting.place_path), "title": item.title}
+        said = {"day": day, "where": get_community_title(item.meeting.place_path), "title": item.title}
         _say(document, _("%(day)s，%(where)s议“%(title)s”：") % said + " ".join(item.disposition.split()))
 
 

@@ -11,9 +11,9 @@ from mulin.apps.reports.queries.month_report import Line, Report
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import Rate
-from mulin.core.language import short_day
-from mulin.core.practices.state import get_switches
-from mulin.core.records.days import local_day
+from mulin.core.language import format_short_date
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.records.days import to_local_date
 
 
 class Bar(NamedTuple):
@@ -89,7 +89,7 @@ def _with_whom(report: Report) -> str:
     said = {
         "whose": _("、").join(whose),
         "title": first.title,
-        "day": short_day(local_day(first.due_at or report.made_at), report.month.first),
+        "day": format_short_date(to_local_date(first.due_at or report.made_at), report.month.first),
     }
     if report.holders[3:]:
         return _("逾期较多的有%(whose)s；最久的是“%(title)s”，%(day)s起逾期。") % said
@@ -98,10 +98,10 @@ def _with_whom(report: Report) -> str:
 
 def ten_lines(report: Report, where: str) -> list[str]:
     """Summarise a monthly report in ten self-contained sentences."""
-    month, today = report.month, local_day(report.made_at)
+    month, today = report.month, to_local_date(report.made_at)
     when = dateformat.format(month.first, _("Y年n月"))
     if month.start <= report.made_at < month.end:
-        when = _("%(month)s（到%(day)s为止）") % {"month": when, "day": short_day(today, today)}
+        when = _("%(month)s（到%(day)s为止）") % {"month": when, "day": format_short_date(today, today)}
 
     def of(what: str) -> dict[str, object]:
         return _figure(report.get_total_line(what))
@@ -112,7 +112,7 @@ def ten_lines(report: Report, where: str) -> list[str]:
     late = _("截至月底逾期%(n)s件%(then)s。") if report.over else _("截至今天逾期%(n)s件%(then)s。")
     heard = _("%(when)s，%(where)s收到诉求%(n)s条%(then)s。") % (of("heard") | {"when": when, "where": where})
     unrecorded = report.over and not any(line.n for _section, line in report.lines())
-    met = report.get_total_line("meetings").n or get_switches().is_on_within("meetings", month.place)
+    met = report.get_total_line("meetings").n or get_feature_switches().is_on_within("meetings", month.place)
     return [
         heard + (_("这个月没有任何记录，0 只表示没有登记。") if unrecorded else ""),
         _most_said(report),

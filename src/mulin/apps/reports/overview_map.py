@@ -12,7 +12,7 @@ from mulin.apps.reports.models import Topic
 from mulin.apps.reports.queries.overview import Building
 from mulin.apps.reports.rules.pin_map import Pin, PinMap, Point, Region, lay_out_map, to_point
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import community_title, prefixes
+from mulin.core.places.queries import get_community_title, list_path_prefixes
 
 RURAL = (Kind.VILLAGE, Kind.HAMLET)
 
@@ -27,13 +27,13 @@ class OverviewMap(NamedTuple):
 
 def name_building(path: str, places: dict[str, Place], *, with_community: bool) -> str:
     """Return a building's name prefixed by its compound's, since numbers repeat between compounds."""
-    above = [places[prefix].title for prefix in prefixes(path)[2:] if prefix in places]
-    return " ".join([community_title(path), *above] if with_community else above)
+    above = [places[prefix].title for prefix in list_path_prefixes(path)[2:] if prefix in places]
+    return " ".join([get_community_title(path), *above] if with_community else above)
 
 
 def _locate_topic(topic: Topic, places: dict[str, Place]) -> Point | None:
     """Return the point of the smallest mapped place around a topic; None if that is the whole sub-district."""
-    above = (places.get(prefix) for prefix in reversed(prefixes(topic.place_path)[1:]))
+    above = (places.get(prefix) for prefix in reversed(list_path_prefixes(topic.place_path)[1:]))
     return next((point for place in above if place and (point := to_point(place.lon_e7, place.lat_e7))), None)
 
 
@@ -42,7 +42,9 @@ def build_map(
 ) -> OverviewMap:
     """Lay out the communities, or the compounds and buildings of `home`. Flats are never queried."""
     paths = {
-        prefix for path in (*(b.path for b in buildings), *(t.place_path for t in topics)) for prefix in prefixes(path)
+        prefix
+        for path in (*(b.path for b in buildings), *(t.place_path for t in topics))
+        for prefix in list_path_prefixes(path)
     }
     wanted = Q(path__below=home.path) if home else Q(path__in=paths)
     places = {place.path: place for place in Place.objects.filter(wanted).exclude(kind=Kind.DOOR).order_by("path")}

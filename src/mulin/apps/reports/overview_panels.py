@@ -19,10 +19,10 @@ from mulin.apps.reports.queries.overview import TOTAL, LateUnit, Overview, Perio
 from mulin.apps.voice.models.voices import STAFF_CHANNELS
 from mulin.apps.voice.queries.matters import last_moment
 from mulin.apps.voice.rules.rates import Rate
-from mulin.core.charts import draw_meter, draw_sparkline, draw_trend
-from mulin.core.language import title
-from mulin.core.practices.state import get_switches
-from mulin.core.records.days import local_day
+from mulin.core.charts import render_meter, render_sparkline, render_trend_chart
+from mulin.core.language import choose_localized_name
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.records.days import to_local_date
 
 Text = str | Promise
 NAMED_UNITS = 5
@@ -89,7 +89,7 @@ class Panels:
         since = last_moment(min((unit.since for unit in units), default=None))
         if since is None:
             return ""
-        days = (local_day(self.now) - local_day(since)).days
+        days = (to_local_date(self.now) - to_local_date(since)).days
         return ngettext("最长 %(n)s 天", "最长 %(n)s 天", days) % {"n": days} if days else _("不到 1 天")
 
     def _build_state_figure(self, state: str, group: str = TOTAL, label: str = "") -> Number:
@@ -108,7 +108,7 @@ class Panels:
                 judged,
                 format_rate(solved),
                 style="" if solved.enough else "soft",
-                meter=draw_meter(solved.percent) if solved.enough else "",
+                meter=render_meter(solved.percent) if solved.enough else "",
             ),
         ]
 
@@ -136,7 +136,7 @@ class Panels:
             links = [self.links.build_figure_url(name, Period((month,))) for name in TREND]
             rows.append((dateformat.format(month.first, _("Y年n月")), [*map(Number, heads, counts, links)]))
         description = _("每月受理、办结、解决的数量；数字见下方数据表")
-        chart = draw_trend(description, labels, bars=series[0], dashed=series[1], solid=series[2])
+        chart = render_trend_chart(description, labels, bars=series[0], dashed=series[1], solid=series[2])
         return {"chart": chart, "heads": heads, "rows": rows}
 
     def build_group_row(self, group: str, name: Text, href: str = "") -> GroupRow:
@@ -148,14 +148,14 @@ class Panels:
             self._build_state_figure("late", group, self.heads[2]),
             *self._build_rates(group),
         ]
-        sparkline = draw_sparkline(name, opened, says=", ".join(map(str, opened)))
+        sparkline = render_sparkline(name, opened, says=", ".join(map(str, opened)))
         return GroupRow(name, href, sparkline, numbers)
 
     def build_late_units(self) -> list[Number]:
         """Return the units with the most overdue matters; the rest share the last line."""
         units = self.found.late_units
         named = units if len(units) <= NAMED_UNITS + 1 else units[:NAMED_UNITS]
-        parts = [(title(unit.name, unit.name_en), [unit]) for unit in named]
+        parts = [(choose_localized_name(unit.name, unit.name_en), [unit]) for unit in named]
         if rest := units[len(named) :]:
             parts.append((ngettext("其他 %(n)s 家", "其他 %(n)s 家", len(rest)) % {"n": len(rest)}, rest))
         counts = [sum(unit.n for unit in some) for _name, some in parts]
@@ -165,7 +165,7 @@ class Panels:
                 n,
                 self.links.build_state_url("late", units=[unit.uuid for unit in some]),
                 note=self._describe_longest_delay(some),
-                meter=draw_meter(100 * n // max(counts), "meter--wide meter--late"),
+                meter=render_meter(100 * n // max(counts), "meter--wide meter--late"),
             )
             for (name, some), n in zip(parts, counts, strict=True)
         ]
@@ -173,7 +173,7 @@ class Panels:
     def build_pending(self) -> list[Number]:
         """Return the counts of voices and matters that await a decision."""
         pile = reverse("voice:pile") + (f"?{urlencode({'place': self.place})}" if self.place else "")
-        meets = self.found.counts["meeting", TOTAL] or get_switches().is_on_within("meetings", self.place)
+        meets = self.found.counts["meeting", TOTAL] or get_feature_switches().is_on_within("meetings", self.place)
         states = [state for state in PENDING if meets or state != "meeting"]
         return [Number(WAITING, self.found.counts["waiting", TOTAL], pile), *map(self._build_state_figure, states)]
 
@@ -186,7 +186,7 @@ class Panels:
                 names.get(code, code),
                 n,
                 f"{rows}?{urlencode({'place': self.place, 'key': code})}",
-                meter=draw_meter(100 * n // counted[0][1], "meter--wide"),
+                meter=render_meter(100 * n // counted[0][1], "meter--wide"),
             )
             for code, n in counted
         ]

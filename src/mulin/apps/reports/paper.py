@@ -16,10 +16,10 @@ from mulin.apps.reports.queries.brief import Attempt, Counted, Event
 from mulin.apps.reports.queries.brief_sentences import sentences
 from mulin.apps.voice.rules.state import Result
 from mulin.core.exports import NOBODY
-from mulin.core.language import in_english, short_day
-from mulin.core.pdf_response import as_pdf
-from mulin.core.places.queries import duty_phone, street
-from mulin.core.records.days import local_day
+from mulin.core.language import format_short_date, is_english_active
+from mulin.core.pdf_response import render_pdf_response
+from mulin.core.places.queries import choose_duty_phone, find_subdistrict
+from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 
 QUOTED, QUOTES = 300, 8  # signs in a quotation; how many
@@ -57,7 +57,7 @@ def _attempt(attempt: Attempt) -> str:
     if promise is None:
         return _("%(unit)s：%(result)s。") % {"unit": attempt.unit, "result": _result(attempt.result)}
     if promise.delivered_at:
-        done = _("%(day)s办完") % {"day": short_day(local_day(promise.delivered_at))}
+        done = _("%(day)s办完") % {"day": format_short_date(to_local_date(promise.delivered_at))}
     else:
         done = _("后来没有办") if promise.dropped_at else _("还没有办完")
     return _("%(unit)s：%(what)s（%(days)s），%(done)s；%(result)s。") % {
@@ -100,7 +100,7 @@ def _sections(brief: Brief, found: Counted) -> Iterator[typeset.Section]:
         rows = [
             [
                 _shortened(voice.words.text),
-                f"{voice.get_channel_display()} · {_full_day(local_day(voice.heard_at))} · {voice.thread.number}",
+                f"{voice.get_channel_display()} · {_full_day(to_local_date(voice.heard_at))} · {voice.thread.number}",
             ]
             for voice in found.quotes[:QUOTES]
         ]
@@ -113,7 +113,7 @@ def _sections(brief: Brief, found: Counted) -> Iterator[typeset.Section]:
 def _standing(brief: Brief) -> str:
     said = [brief.place.title]
     if brief.published_at:
-        said.append(_("%(day)s公布") % {"day": _full_day(local_day(brief.published_at))})
+        said.append(_("%(day)s公布") % {"day": _full_day(to_local_date(brief.published_at))})
     return " · ".join([*said, str(brief.get_state_display())])
 
 
@@ -135,10 +135,10 @@ def printed(brief: Brief, found: Counted, *, link: str, now: datetime) -> typese
         proof=_("数字是从台账里算出来的。公布时台账的指纹是 %(head)s，这份建议的指纹是 %(digest)s。")
         % {"head": brief.head[:12], "digest": brief.digest[:12]},
         community=brief.place.title,
-        phone=duty_phone(brief.place, street()),
-        day=local_day(now),
+        phone=choose_duty_phone(brief.place, find_subdistrict()),
+        day=to_local_date(now),
         link=link,
-        english=in_english(),
+        english=is_english_active(),
     )
 
 
@@ -147,4 +147,4 @@ def brief_pdf(request: HttpRequest, brief: Brief, found: Counted, *, now: dateti
     number = brief.thread.number
     link = request.build_absolute_uri(reverse("reports:brief", args=[number]))
     piece = printed(brief, found, link=link, now=now)
-    return as_pdf("brief", piece, file=f"{number}-brief", place_path=brief.place.path, discloses=NOBODY)
+    return render_pdf_response("brief", piece, file=f"{number}-brief", place_path=brief.place.path, discloses=NOBODY)

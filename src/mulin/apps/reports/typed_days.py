@@ -12,28 +12,30 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.reports.models import Brief
 from mulin.core import gate
 from mulin.core.records.day_corrections import (
-    Source,
-    list_entry_days,
+    CorrectableDateSource,
+    list_entry_dates,
     register,
 )
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import Writer, lines_of
-from mulin.core.refusals import need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import RegisterWriter, load_thread_entries
+from mulin.core.refusals import require
 
 
-def _follow(brief: Brief, _was: Mapping[str, Any], writer: Writer) -> None:
+def _follow(brief: Brief, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     answered = next(line for line in writer.list_thread_entries(brief.thread) if line.verb == "brief_answered")
     brief.answered_on = date.fromisoformat(answered.payload["on"])
-    published = local_day(brief.published_at or writer.now)
-    need(published <= brief.answered_on, _("答复日期不能早于公布日期，也不能晚于今天。"))
+    published = to_local_date(brief.published_at or writer.now)
+    require(published <= brief.answered_on, _("答复日期不能早于公布日期，也不能晚于今天。"))
     brief.save(update_fields=["answered_on"])
 
 
 register(
     Brief,
-    Source(
-        may_correct=lambda brief, by: gate.may(by, "write", brief),
-        list_days=lambda brief: list_entry_days(lines_of(brief.thread), {"brief_answered": ("on", _("答复日期"))}),
+    CorrectableDateSource(
+        may_correct=lambda brief, by: gate.has_permission(by, "write", brief),
+        list_days=lambda brief: list_entry_dates(
+            load_thread_entries(brief.thread), {"brief_answered": ("on", _("答复日期"))}
+        ),
         follow=_follow,
         thread=attrgetter("thread"),
     ),

@@ -26,10 +26,10 @@ from mulin.apps.voice.queries.step import step
 from mulin.apps.voice.rules.rates import Which
 from mulin.apps.voice.views.rates import asked_month, month_name
 from mulin.core import gate
-from mulin.core.bars import bars
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import asked_place, communities
-from mulin.core.records.days import local_day
+from mulin.core.bars import render_bar_list
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import clean_public_place_path, list_communities
+from mulin.core.records.days import to_local_date
 
 ROWS = 30
 NAMES: dict[str, str | Promise] = {
@@ -63,7 +63,9 @@ FORMS = {Matter: "matter", Voice: "voice", Commitment: "promise", Round: "round"
 
 def _one(request: Request, number: str, purpose: str = "read") -> Brief:
     viewer = request.viewer
-    return gate.get(Brief.objects.select_related("thread", "place"), viewer, purpose, thread__number=number)
+    return gate.get_visible_or_404(
+        Brief.objects.select_related("thread", "place"), viewer, purpose, thread__number=number
+    )
 
 
 def facts(brief: Brief, *, now: datetime) -> dict[str, Any]:
@@ -83,43 +85,43 @@ def facts(brief: Brief, *, now: datetime) -> dict[str, Any]:
         "counted": found,
         "matters": [(row, step(row.phase, row.outcome)) for row in found.matters],
         "sentences": sentences(brief, found),
-        "places": bars(
+        "places": render_bar_list(
             ((name, n, rows_of("matters", place=path)) for path, name, n in found.places),
             lambda n: npgettext("数字后面", "件", "件", n),
         ),
-        "categories": bars(
+        "categories": render_bar_list(
             ((name, n, rows_of("matters", category=code)) for code, name, n in found.categories),
             lambda n: npgettext("数字后面", "件", "件", n),
         ),
-        "months": bars(
+        "months": render_bar_list(
             ((month_name(month.number), n, rows_of("voices", month=month.number)) for month, n in found.months),
             lambda n: npgettext("数字后面", "次", "次", n),
         ),
         "published": published,
-        "waited": (local_day(now) - local_day(brief.published_at)).days if brief.published_at else 0,
+        "waited": (to_local_date(now) - to_local_date(brief.published_at)).days if brief.published_at else 0,
     }
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def brief_list(request: Request) -> HttpResponse:
     viewer = request.viewer
     shown = Paginator(evidence.briefs(viewer, "list"), ROWS).get_page(request.GET.get("page"))
     return render(request, "reports/brief_list.html", {"page": shown})
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def brief(request: Request, number: str) -> HttpResponse:
     """Show a published brief: its request, addressee, evidence, past attempts and answer."""
     return render(request, "reports/brief.html", facts(_one(request, number), now=timezone.now()))
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def rows(request: Request, number: str, what: str) -> HttpResponse:
     """List the rows that one figure of a brief counts now, optionally for a place, category or month."""
     one = _one(request, number)
     which, _dash, part = what.partition("-")
     get = request.GET
-    place, category = asked_place(get.get("place", "")), get.get("category", "")[:40].replace("\x00", "")
+    place, category = clean_public_place_path(get.get("place", "")), get.get("category", "")[:40].replace("\x00", "")
     month = asked_month(get.get("month", ""))
     if which in {*Which} and part in PARTS:
         found = evidence.rate_rows(one, Which(which), part, now=timezone.now())
@@ -129,7 +131,7 @@ def rows(request: Request, number: str, what: str) -> HttpResponse:
         title = str(NAMES[what])
     else:
         raise Http404
-    of_what = [community.title for community in communities().filter(path=place)] if place else []
+    of_what = [community.title for community in list_communities().filter(path=place)] if place else []
     of_what += [categories.name(category)] if category else []
     of_what += [month_name(month)] if month else []
     context = {
@@ -142,7 +144,7 @@ def rows(request: Request, number: str, what: str) -> HttpResponse:
     return render(request, "reports/brief_rows.html", context)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def brief_pdf(request: Request, number: str) -> HttpResponse:
     """Return a brief as a PDF, with only the quotations that are still public today."""
     one = _one(request, number, "print")

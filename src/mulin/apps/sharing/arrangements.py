@@ -18,17 +18,16 @@ from mulin.apps.sharing.actions.waiting import WATCH
 from mulin.apps.sharing.models import LIVE, WAITING, Copy, Item, Kind, Loan, Station
 from mulin.apps.sharing.queries.stations import VERB
 from mulin.apps.sharing.rules.terms import kept_span, span, spare
-from mulin.core.groups.models import Group, Office
-from mulin.core.groups.models import Kind as GroupKind
-from mulin.core.news import day
+from mulin.core.groups.models import Group, GroupKind, Office
+from mulin.core.news import format_chinese_date
 from mulin.core.notifications import watching
-from mulin.core.notifications.kinds import Wording
-from mulin.core.notifications.short_forms import Short
+from mulin.core.notifications.kinds import MessageWording
+from mulin.core.notifications.short_forms import ShortMessage
 from mulin.core.notifications.watching import Arrangement, Cause, Obstacle
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
-from mulin.core.places.open_days import HoursHistory, OpenDays, is_closed
-from mulin.core.records.days import end_of, local_day
+from mulin.core.places.open_days import HoursHistory, OpenDays, is_permanently_closed
+from mulin.core.records.days import end_of_day, to_local_date
 
 State = Loan.State
 DAY = timedelta(days=1)
@@ -37,8 +36,8 @@ WARNED = 2  # working days before her first day, from which a late borrower enda
 VOLUNTEERS = (GroupKind.ASSOCIATION, GroupKind.TEAM)  # other groups have staff
 
 
-def _say(text: str, news: str, title: str) -> Wording:
-    return Wording(text, Short(news, title=title))
+def _say(text: str, news: str, title: str) -> MessageWording:
+    return MessageWording(text, ShortMessage(news, title=title))
 
 
 def _list_borrowers(station: Station) -> list[Person]:
@@ -71,7 +70,7 @@ def _list_stations(today: date) -> Iterator[Arrangement]:
         name, (count, first), own = station.facility.name, busy[station.pk], offices[station.group_id]
         text = f"{name}停用了。借着的、留好的都请先别去，怎么还、怎么拿，请打电话问社区。"
         obstacle = None
-        if is_closed(station.facility, today):
+        if is_permanently_closed(station.facility, today):
             obstacle = Obstacle(Cause.STATION_CLOSED, _say(text, "停用了，借还请先打电话问社区", name))
         elif not _has_keeper(station.group, own, today + DAY):
             text = f"{name}眼下没有人值守。去借、去还以前，请先打电话问社区。"
@@ -120,9 +119,9 @@ def _load_shelves() -> list[_Shelf]:
 
 
 def _build(
-    loan: Loan, title: str, on: date, obstacle: Obstacle | None, all_clear: Wording | None, *, today: date
+    loan: Loan, title: str, on: date, obstacle: Obstacle | None, all_clear: MessageWording | None, *, today: date
 ) -> Arrangement:
-    closed = is_closed(loan.station.facility, today)  # then the station's own arrangement says all
+    closed = is_permanently_closed(loan.station.facility, today)  # then the station's own arrangement says all
     people = [loan.person] if loan.person else []
     return Arrangement(
         key=str(loan.series),
@@ -155,7 +154,8 @@ def _find_book_obstacle(shelf: _Shelf, loan: Loan, place: int, today: date) -> O
         there = free[place].station.facility.name
         text = f"您等的书现在在{there}。社区会设法送回{station}，到了给您留着；您也可以直接去那里借。"
         return Obstacle(
-            Cause.ELSEWHERE, Wording(text, Short("书在别处，送回来就留着", title="您等的书", note=f"现在在{there}"))
+            Cause.ELSEWHERE,
+            MessageWording(text, ShortMessage("书在别处，送回来就留着", title="您等的书", note=f"现在在{there}")),
         )
     if not here:
         text = f"您等的书眼下不在{station}，社区会设法调回来，到了给您留着。"
@@ -185,8 +185,8 @@ def _find_thing_obstacle(
     shelf: _Shelf, loan: Loan, ahead: list[Loan], now: datetime, open_days: OpenDays
 ) -> Obstacle | None:
     """Return what prevents an approved reservation of a thing; those `ahead` asked earlier and go first."""
-    title, station, today = shelf.item.title, loan.station.facility.name, local_day(now)
-    stock, first = sum(one.state == Copy.State.KEPT for one in shelf.copies), local_day(span(loan)[0])
+    title, station, today = shelf.item.title, loan.station.facility.name, to_local_date(now)
+    stock, first = sum(one.state == Copy.State.KEPT for one in shelf.copies), to_local_date(span(loan)[0])
     if spare(stock, ahead, *kept_span(loan), now) <= 0:
         text = f"给您留的“{title}”坏了、丢了或者不再外借，怕是借不成。先别白跑，来以前请打电话问{station}。"
         return Obstacle(Cause.NO_COPY, _say(text, "怕是借不成，来以前请先打电话", title))
@@ -194,19 +194,19 @@ def _find_thing_obstacle(
     for one in out:
         if one.due_on < today:  # nobody knows when it will come
             one.due_on = open_days.calendar.add_working_days(today, WARNED)
-            one.ends_at = end_of(one.due_on)
+            one.ends_at = end_of_day(one.due_on)
     if spare(stock, [*ahead, *out], *kept_span(loan), now) <= 0:
-        text = f"{day(first)}给您留的“{title}”现在不在{station}，别人借着，到时候怕还不回来。"
+        text = f"{format_chinese_date(first)}给您留的“{title}”现在不在{station}，别人借着，到时候怕还不回来。"
         text += "先别白跑，来以前请打电话问一问。"
         return Obstacle(Cause.NOT_BACK, _say(text, "别人还借着，来以前请先打电话", title))
     fetch_on = loan.fetch_on
     if (
         fetch_on
         and today <= fetch_on
-        and local_day(loan.asked_at) < first
+        and to_local_date(loan.asked_at) < first
         and not open_days.is_open_on(loan.station.facility, fetch_on)
     ):
-        text = f"{station}到{day(first)}都不开门，给您留的“{title}”拿不了。请打电话另约。"
+        text = f"{station}到{format_chinese_date(first)}都不开门，给您留的“{title}”拿不了。请打电话另约。"
         return Obstacle(Cause.STATION_SHUT, _say(text, "那天不开门，请打电话另约", title))
     return None
 
@@ -222,19 +222,19 @@ def _list_takers(shelf: _Shelf, now: datetime, open_days: OpenDays, history: Hou
             if obstacle is None or obstacle.cause != Cause.NO_COPY:
                 ahead.append(loan)
             if obstacle is None and room and history.is_now_outside_hours(room, *span(loan), arranged_at=loan.asked_at):
-                obstacle = watching.warn_of_hours(title, room.name)
+                obstacle = watching.build_opening_hours_obstacle(title, room.name)
             if loan.series not in requests or (obstacle and not requests[loan.series][1]):
                 requests[loan.series] = loan, obstacle
     for loan, obstacle in requests.values():
         all_clear = _say(f"给您留的“{title}”可以借了，照约好的日子来。", "可以借了，照约好的日子来", title)
-        one = _build(loan, title, local_day(span(loan)[0]), obstacle, all_clear, today=local_day(now))
+        one = _build(loan, title, to_local_date(span(loan)[0]), obstacle, all_clear, today=to_local_date(now))
         places = {(Facility, loan.station.facility_id), (Facility, shelf.item.facility_id)}
         yield replace(one, detail=_("已预约"), rests_on={*one.rests_on, *places})
 
 
 def list_arrangements(now: datetime) -> Iterator[Arrangement]:
     """Yield each station with open loans, each waiting reader and each approved request, with any obstacle."""
-    today, open_days, shelves = local_day(now), OpenDays(), _load_shelves()
+    today, open_days, shelves = to_local_date(now), OpenDays(), _load_shelves()
     history = HoursHistory(shelf.item.facility_id for shelf in shelves if shelf.item.facility_id)
     yield from _list_stations(today)
     for shelf in shelves:
@@ -246,4 +246,4 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
 
 def register() -> None:
     """Register the watch that detects obstacles to loans and reservations."""
-    watching.register(watching.Watch(WATCH, _("处理受影响的借用"), VERB, list_arrangements))
+    watching.register(watching.ArrangementWatch(WATCH, _("处理受影响的借用"), VERB, list_arrangements))

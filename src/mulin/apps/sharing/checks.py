@@ -43,10 +43,15 @@ def _rooms() -> Iterator[int | Finding]:
     lent = Loan.objects.filter(item__kind=Kind.ROOM, state__in=HOLDING)
     ours = {str(uuid) for uuid in lent.values_list("uuid", flat=True)}
     if ours:
-        for room, taken in bookings.taken(names, **lent.aggregate(first=Min("starts_at"), last=Max("ends_at"))).items():
+        for room, taken in bookings.group_bookings_by_room(
+            names, **lent.aggregate(first=Min("starts_at"), last=Max("ends_at"))
+        ).items():
             for one, other in combinations(taken, 2):
                 if one.overlaps(other) and ours & {one.what, other.what}:
-                    yield Finding(names[room], f"同一个时候给了两家：{bookings.said(one)}；{bookings.said(other)}")
+                    yield Finding(
+                        names[room],
+                        f"同一个时候给了两家：{bookings.describe_booking(one)}；{bookings.describe_booking(other)}",
+                    )
     yield len(names)
 
 

@@ -11,15 +11,15 @@ from mulin.apps.sharing.models import Loan
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people import dealings
-from mulin.core.people.dealings import Dealing
+from mulin.core.people.dealings import HistoryItem
 from mulin.core.people.models import Person
 
 
-def _list_loans(person: Person, viewer: Viewer, most: int) -> Iterator[Dealing]:
-    rows = gate.visible(Loan.objects.filter(person=person), viewer, "desk").select_related("item")
+def _list_loans(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+    rows = gate.filter_visible(Loan.objects.filter(person=person), viewer, "desk").select_related("item")
     for loan in rows.order_by("-asked_at", "-pk")[:most]:
         url = reverse("sharing:loan", args=[loan.uuid])
-        yield Dealing(loan.asked_at, _("借用"), loan.item.title, loan.get_state_display(), url, icon="book-open")
+        yield HistoryItem(loan.asked_at, _("借用"), loan.item.title, loan.get_state_display(), url, icon="book-open")
 
 
 def register() -> None:

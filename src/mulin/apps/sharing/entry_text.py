@@ -8,7 +8,7 @@ from mulin.apps.sharing.actions.setup import KIND
 from mulin.core.groups.queries import NAMES
 from mulin.core.places.queries import FACILITY_NAMES
 from mulin.core.records import entry_text
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 
 NAMED = {"name": FACILITY_NAMES, "source": FACILITY_NAMES, "target": FACILITY_NAMES, "group": NAMES}
 TELL = {
@@ -22,7 +22,7 @@ TELL = {
 }
 
 
-def tell(line: Line) -> tuple[str, str]:
+def tell(line: EntryData) -> tuple[str, str]:
     """Return the sentence for one register entry of a lending station."""
     names = {key: known.translate_name(line.payload[key]) for key, known in NAMED.items() if key in line.payload}
     return str(TELL[line.verb]) % {**line.payload, **names}, ""

@@ -15,8 +15,8 @@ from mulin.apps.sharing.actions.reserving import MOST_WEEKS, Wish
 from mulin.apps.sharing.models import Copy, Item, Kind
 from mulin.apps.sharing.queries import scanning
 from mulin.apps.sharing.rules import classes, codes
-from mulin.core.fields import ClockField, DayField, TokenField, WholeField, validating
-from mulin.core.places.normal import tidy
+from mulin.core.fields import ClockField, DayField, TokenField, WholeNumberField, refusal_as_validation_error
+from mulin.core.places.normal import collapse_whitespace
 from mulin.core.records.attachments import BYTES
 
 MOST_SCANS, CHOOSE = 300, _("请选一个")
@@ -31,14 +31,14 @@ _SCANNED = {"autofocus": True, "autocomplete": "off", "autocapitalize": "off", "
 
 
 def _checked(read: Callable[[Any], Any], value: Any) -> Any:
-    with validating():
+    with refusal_as_validation_error():
         return read(value)
 
 
 class Words(forms.CharField):
     """A one-line text field, optional by default, whose value is parsed by a function that may refuse it."""
 
-    def __init__(self, label: Any, most: int, read: Callable[[str], Any] = tidy, **kwargs: Any) -> None:
+    def __init__(self, label: Any, most: int, read: Callable[[str], Any] = collapse_whitespace, **kwargs: Any) -> None:
         super().__init__(label=label, max_length=most, **{"required": False, **kwargs})
         self.read = read
 
@@ -125,7 +125,7 @@ class ItemForm(Choosing):
     facility = _row(_("对应的场地设施"), _("不是场地"), required=False)
     picture = Photo(_("照片（不要拍到人）"))
     barcode = Words(_("原有条码"), 60, codes.barcode, help_text=_("空着就给一个新的，过后打印标签"))
-    count = WholeField(label=_("数量"), initial=1, min_value=1, max_value=MOST_COPIES)
+    count = WholeNumberField(label=_("数量"), initial=1, min_value=1, max_value=MOST_COPIES)
 
     def __init__(self, *args: Any, book: bool, rooms: QuerySet[Any] | None = None, new: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -167,7 +167,7 @@ class AskForm(Choosing):
     last = DayField(label=_("用到哪天"), required=False, help_text=_("只用一天就空着"))
     begins = ClockField(label=_("几点开始"), required=False)
     ends = ClockField(label=_("几点结束"), required=False)
-    weeks = WholeField(
+    weeks = WholeNumberField(
         label=_("连着几周"), help_text=_("每周这个时候都要才写"), required=False, min_value=1, max_value=MOST_WEEKS
     )
     group = _row(_("替哪个组织借"), _("自己家用"), required=False)
@@ -221,7 +221,7 @@ class BoxForm(Choosing):
 
     key = TokenField(required=False)
     target = _row(_("送往"))
-    fill = WholeField(
+    fill = WholeNumberField(
         label=_("自动配书册数"),
         initial=boxes.USUAL,
         min_value=0,
@@ -249,10 +249,10 @@ class RuleForm(Choosing):
     key = TokenField(required=False)
     kind = forms.ChoiceField(label=_("类别"), choices=Kind.choices)
     barcode = Words(_("仅适用于某件物品（条码）"), 60, codes.barcode)
-    most = WholeField(label=_("每人限借件数"), min_value=0, max_value=999, help_text=_("写 0 就是不外借"))
-    days = WholeField(label=_("借期（天）"), min_value=1, max_value=366)
-    renewals = WholeField(label=_("续借次数"), min_value=0, max_value=99, initial=1)
-    least_age = WholeField(label=_("最低年龄"), min_value=0, max_value=99)
+    most = WholeNumberField(label=_("每人限借件数"), min_value=0, max_value=999, help_text=_("写 0 就是不外借"))
+    days = WholeNumberField(label=_("借期（天）"), min_value=1, max_value=366)
+    renewals = WholeNumberField(label=_("续借次数"), min_value=0, max_value=99, initial=1)
+    least_age = WholeNumberField(label=_("最低年龄"), min_value=0, max_value=99)
     starts_on = DayField(label=_("生效日期"))
     source = Words(_("依据"), 200, required=True)
     everywhere = forms.BooleanField(label=_("适用于全街道"), required=False)
@@ -262,4 +262,4 @@ class LabelsForm(forms.Form):
     """The form for choosing which batch of barcode labels to print."""
 
     since = DayField(label=_("入库起始日期"))
-    part = WholeField(label=_("第几批（一批 10 页，240 张）"), initial=1, min_value=1, max_value=1000)
+    part = WholeNumberField(label=_("第几批（一批 10 页，240 张）"), initial=1, min_value=1, max_value=1000)

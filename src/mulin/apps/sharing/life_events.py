@@ -19,14 +19,21 @@ from mulin.apps.sharing.actions.waiting import lock, serve
 from mulin.apps.sharing.models import LIVE, WAITING, Copy, Kind, Loan
 from mulin.apps.sharing.queries import loans
 from mulin.apps.sharing.rules.terms import WAITS
-from mulin.core.groups.queries import officers
-from mulin.core.language import short_day
+from mulin.core.groups.queries import list_office_holders
+from mulin.core.language import format_short_date
 from mulin.core.notifications import hearing
 from mulin.core.people import life_events
-from mulin.core.people.life_events import Departing, Merged, Part, Undoing, ends, stays
-from mulin.core.people.merging import Merging
+from mulin.core.people.life_events import (
+    DepartureContext,
+    DepartureUndoContext,
+    LifeEventHandlers,
+    OnMerge,
+    build_ending_link,
+    build_unchanged_link,
+)
+from mulin.core.people.merging import MergeContext
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 State = Loan.State
 
@@ -35,7 +42,7 @@ def _find_waiting(_now: datetime) -> QuerySet[Loan]:
     return Loan.objects.filter(state__in=WAITING)
 
 
-def _remember_promises(work: Departing) -> None:
+def _remember_promises(work: DepartureContext) -> None:
     rows = list(_find_waiting(work.now).filter(person=work.person).select_related(*loans.JOINS).order_by("pk"))
     for loan in rows:
         promised = Loan.objects.filter(item=loan.item_id, state=State.READY).values_list("pk", flat=True)
@@ -44,7 +51,11 @@ def _remember_promises(work: Departing) -> None:
     for loan in {loan.series: loan for loan in rows}.values():
         if group := loan.group:
             work.notify_affected(
-                [one.person for one in officers(group, local_day(work.now)).select_related("person") if one.person],
+                [
+                    one.person
+                    for one in list_office_holders(group, to_local_date(work.now)).select_related("person")
+                    if one.person
+                ],
                 f"替“{group.name}”借{loan.item}的人不能再经手了，预约已取消。还要用，请另找一位重新约。",
                 undone=f"先前通知错了：“{group.name}”借{loan.item}的预约照旧。",
                 subject=str(loan.series),
@@ -58,7 +69,7 @@ def _remember_promises(work: Departing) -> None:
             )
 
 
-def _restore_promises(work: Undoing) -> None:
+def _restore_promises(work: DepartureUndoContext) -> None:
     for key, state, promised in work.notes:
         dropped = Loan.objects.filter(pk=key, state=State.DROPPED, why=Loan.Why.LEFT, person__left_on=None)
         if (item := dropped.values_list("item", flat=True).first()) is None:
@@ -76,8 +87,8 @@ def _reopen(loan: Loan, state: str) -> None:
     loan.save()
 
 
-def _restore_day(work: Undoing, loan: Loan) -> None:
-    if loan.due_on < local_day(work.now):
+def _restore_day(work: DepartureUndoContext, loan: Loan) -> None:
+    if loan.due_on < to_local_date(work.now):
         return
     if not find_blocked(loan.item, [loan], loans.live(loan.item), work.now):
         _reopen(loan, State.READY)
@@ -87,16 +98,16 @@ def _restore_day(work: Undoing, loan: Loan) -> None:
     notices.tell(loan, notices.MISSED, work.now)
     work.replaced.add(str(loan.series))
     said = _("%(day)s的%(thing)s这期间给了别人，没有恢复；会通知本人。")
-    work.add_warning(said % {"day": short_day(local_day(loan.starts_at or work.now)), "thing": loan.item})
+    work.add_warning(said % {"day": format_short_date(to_local_date(loan.starts_at or work.now)), "thing": loan.item})
 
 
-def _restore_turn(work: Undoing, loan: Loan, *, was_ready: bool, promised: list[int]) -> None:
+def _restore_turn(work: DepartureUndoContext, loan: Loan, *, was_ready: bool, promised: list[int]) -> None:
     """Restore a reader's held copy or queue position after a mistaken departure.
 
     A copy now held for somebody behind her goes back to her, unless it has been lent. If she was only
     queueing, it goes back only while the other reader has not heard of it.
     """
-    today, kept_until, item = local_day(work.now), loan.due_on, loan.item
+    today, kept_until, item = to_local_date(work.now), loan.due_on, loan.item
     if not was_ready and kept_until < today:
         return
     since = Loan.objects.filter(item=item, station=loan.station_id, state=State.READY).exclude(pk__in=promised)
@@ -106,7 +117,7 @@ def _restore_turn(work: Undoing, loan: Loan, *, was_ready: bool, promised: list[
         was_ready and not held.exists() and Copy.objects.filter(pk=loan.copy_id or 0, state=Copy.State.KEPT).exists()
     )
     if behind and not still_free:
-        heard = hearing.heard([notices.about(behind)]).filter(at__gte=work.since).exists()
+        heard = hearing.list_delivered_notifications([notices.about(behind)]).filter(at__gte=work.since).exists()
         if was_ready or not heard:
             loan.copy_id, still_free = behind.copy_id, was_ready
             _put_back_in_line(behind, today + WAITS, work.now, tell=heard)
@@ -130,7 +141,7 @@ def _put_back_in_line(loan: Loan, until: date, now: datetime, *, tell: bool) -> 
         notices.tell(loan, notices.GONE, now)
 
 
-def keep_one_turn(work: Merging) -> None:
+def keep_one_turn(work: MergeContext) -> None:
     """Drop a merged person's duplicate requests, keeping the one on loan, else approved, else the earliest."""
     better, seen = [State.OUT, State.READY, State.ASKED], set()
     rows = Loan.objects.filter(person__in=(work.kept, work.other), state__in=LIVE).order_by("asked_at", "pk")
@@ -144,21 +155,21 @@ def keep_one_turn(work: Merging) -> None:
         seen.add(wanted)
 
 
-def serve_merged(work: Merging) -> None:
+def serve_merged(work: MergeContext) -> None:
     """Give a copy that a merge has freed to the next reader."""
     freed = Loan.objects.filter(person=work.kept, item__kind=Kind.BOOK, closed_at=work.now)
     for key in sorted(set(freed.values_list("item", flat=True))):
         serve(lock(key), work.now)
 
 
-def serve_parted(work: Merging) -> None:
+def serve_parted(work: MergeContext) -> None:
     """Put a request back in the queue after a merge is undone, if its copy or date has been given away."""
     rows = Loan.objects.filter(person__in=(work.kept, work.other), state=State.READY).select_related(*loans.JOINS)
     for loan in rows.order_by("item", "-pk"):
         item = lock(loan.item_id)
         others = [one for one in loans.live(item) if one.pk != loan.pk]
         if item.is_book and any(one.copy_id == loan.copy_id for one in others):
-            _put_back_in_line(loan, local_day(work.now) + WAITS, work.now, tell=True)
+            _put_back_in_line(loan, to_local_date(work.now) + WAITS, work.now, tell=True)
             serve(item, work.now)
         elif item.kind != Kind.ROOM and not item.is_book and find_blocked(item, [loan], others, work.now):
             Loan.objects.filter(pk=loan.pk).update(state=State.ASKED)
@@ -172,16 +183,16 @@ def _preview(person: Person, now: datetime) -> Iterator[str]:
 
 life_events.register(
     "sharing",
-    Part(
+    LifeEventHandlers(
         links=(
-            ends(
+            build_ending_link(
                 "sharing.Loan.person",
                 "requests go to the next; what she has stays out and stands on the overdue list",
                 _find_waiting,
-                Merged.ONE,
+                OnMerge.ONE,
                 once=("item", "starts_at", "ends_at"),
             ),
-            stays("sharing.Turn.person", "it counts for the rest of the year"),
+            build_unchanged_link("sharing.Turn.person", "it counts for the rest of the year"),
         ),
         end=_remember_promises,
         undo=_restore_promises,

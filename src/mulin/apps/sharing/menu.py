@@ -2,17 +2,17 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 
 register(
-    Entry(
+    MenuEntry(
         "sharing:line",
         pgettext_lazy("menu", "图书物品"),
-        Group.CULTURE,
+        MenuGroup.CULTURE,
         40,
         verbs=("things.lend",),
         near=("/desk/import/books/",),
         tasks=("sharing.",),
     )
 )
-register(Entry("sharing:line", pgettext_lazy("menu", "借书还书"), Group.SHORTCUTS, 50, verbs=("things.lend",)))
+register(MenuEntry("sharing:line", pgettext_lazy("menu", "借书还书"), MenuGroup.SHORTCUTS, 50, verbs=("things.lend",)))

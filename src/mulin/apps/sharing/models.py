@@ -8,7 +8,7 @@ from django.db import models
 from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.records.days import end_of, local_day
+from mulin.core.records.days import end_of_day, to_local_date
 
 
 class Kind(models.TextChoices):
@@ -192,7 +192,7 @@ class Loan(models.Model):
         """Return whether collection is earlier or return later than requested because the station is shut."""
         if not (self.fetch_on and self.starts_at and self.ends_at):
             return False
-        return self.fetch_on != local_day(self.starts_at) or end_of(self.due_on) > self.ends_at
+        return self.fetch_on != to_local_date(self.starts_at) or end_of_day(self.due_on) > self.ends_at
 
     @property
     def taker(self) -> tuple[str, int | None]:

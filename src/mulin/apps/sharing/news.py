@@ -10,13 +10,13 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.sharing.queries import catalogue, fairness
 from mulin.core import news
-from mulin.core.news import NEARBY, Piece, Span, few
+from mulin.core.news import NEARBY, NewsPeriod, Story, format_chinese_count
 from mulin.core.records import figures
 
 NAMED = 6
 
 
-def pieces(span: Span) -> Iterator[Piece]:
+def pieces(span: NewsPeriod) -> Iterator[Story]:
     """Yield the newspaper story about the books added in the period, if there are any."""
     rows = catalogue.new_books(span.path, span.since, span.until)
     if not (count := rows.count()):
@@ -25,11 +25,11 @@ def pieces(span: Span) -> Iterator[Piece]:
     titles = "".join(list(dict.fromkeys(f"《{copy.item.title}》" for copy in latest))[:NAMED])
     where = "、".join(sorted(set(rows.order_by().values_list("station__facility__name", flat=True))))
     text = (
-        f"{where}新上架{few(count)}本书，有{titles}。",
+        f"{where}新上架{format_chinese_count(count)}本书，有{titles}。",
         "带上邻里卡就能借，没有卡报姓名和门牌也行。出门不方便的，打个电话，邻居给您送上门。",
     )
     link = reverse("sharing:catalogue")
-    yield Piece(key="new-books", section=NEARBY, title="新书上架", text=text, weight=3, place_path=span.path, link=link)
+    yield Story(key="new-books", section=NEARBY, title="新书上架", text=text, weight=3, place_path=span.path, link=link)
 
 
 def _lent(place: str, since: date, until: date) -> int | None:
@@ -38,4 +38,4 @@ def _lent(place: str, since: date, until: date) -> int | None:
 
 def register() -> None:
     news.register("sharing", pieces)
-    figures.register(figures.Figure("loans", _("借出书和东西的次数"), _lent))
+    figures.register(figures.QuotableFigure("loans", _("借出书和东西的次数"), _lent))

@@ -16,7 +16,7 @@ from mulin.apps.sharing.queries.loans import late
 from mulin.apps.sharing.queries.stations import VERB
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 ASKED = Q(state=Loan.State.ASKED) & ~Q(item__kind=Kind.BOOK)
 
@@ -45,7 +45,7 @@ def register() -> None:
         "place": "station__place_path",
     }
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             "sharing.asked",
             _("审核借用申请"),
             VERB,
@@ -55,18 +55,18 @@ def register() -> None:
             url=_page("loans", "?pile=asked"),
             **station,
         ),
-        owed.Kind(
+        owed.TaskType(
             "sharing.late",
             _("催还借用"),
             VERB,
-            lambda viewer, now: _by_station(viewer, late(local_day(now))),
+            lambda viewer, now: _by_station(viewer, late(to_local_date(now))),
             day=Min("due_on"),
             due=lambda day: day + timedelta(days=14),
             url=_page("loans", "?pile=late"),
             covers=("sharing.Loan.due_on", "sharing.Loan.ends_at"),
             **station,
         ),
-        owed.Kind(
+        owed.TaskType(
             "sharing.box",
             _("签收书箱"),
             VERB,

@@ -16,14 +16,14 @@ from mulin.apps.sharing.rules.terms import span
 from mulin.core import gate
 from mulin.core.exports import NOBODY, Disclosure
 from mulin.core.gate import Viewer
-from mulin.core.language import in_english, short_day
-from mulin.core.pdf_response import as_pdf
+from mulin.core.language import format_short_date, is_english_active
+from mulin.core.pdf_response import render_pdf_response
 from mulin.core.people.models import Person
 from mulin.core.places import opening_hours
-from mulin.core.places.opening_hours_parser import kept as hours_of
-from mulin.core.places.queries import community_of, community_title, duty_phone, street
-from mulin.core.records.days import local_day
-from mulin.core.refusals import need
+from mulin.core.places.opening_hours_parser import parse_opening_hours as hours_of
+from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict, get_community_title
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require
 from mulin.engines import typeset
 from mulin.engines.typeset import Column
 
@@ -31,31 +31,35 @@ NEW, MOST_NEW, MOST_ROWS = timedelta(days=60), 8, 2000
 
 
 def _frame(station: Station) -> dict[str, Any]:
-    return {"community": str(station), "phone": stations.phone(station), "english": in_english()}
+    return {"community": str(station), "phone": stations.phone(station), "english": is_english_active()}
 
 
 def _list(station: Station, file: str, now: datetime, discloses: Disclosure, **said: Any) -> HttpResponse:
-    piece = typeset.ListSheet(day=local_day(now), **_frame(station), **said)
-    return as_pdf("list", piece, file=file, place_path=station.place_path, discloses=discloses)
+    piece = typeset.ListSheet(day=to_local_date(now), **_frame(station), **said)
+    return render_pdf_response("list", piece, file=file, place_path=station.place_path, discloses=discloses)
 
 
 def late(station: Station, viewer: Viewer, now: datetime) -> HttpResponse:
     """Render the PDF of overdue loans, one row per borrower; only a worker's copy has telephone numbers."""
-    rows = gate.visible(Loan.objects.filter(loans.late(local_day(now)), station=station), viewer, "desk")
+    rows = gate.filter_visible(Loan.objects.filter(loans.late(to_local_date(now)), station=station), viewer, "desk")
     by_person: dict[Person, list[Loan]] = {}
     for loan in rows.select_related("item", "person").order_by("due_on", "pk")[:MOST_ROWS]:
         if loan.person:
             by_person.setdefault(loan.person, []).append(loan)
-    need(by_person, _("没有该还没还的。"))
+    require(by_person, _("没有该还没还的。"))
     rings = viewer.can(stations.VERB, station.place_path)
     table = [
         (
             " ".join(
-                [person.name, community_title(person.place_path), _("（已经不在这里住了）") if person.left_on else ""]
+                [
+                    person.name,
+                    get_community_title(person.place_path),
+                    _("（已经不在这里住了）") if person.left_on else "",
+                ]
             ),
             (person.phone or _("没有留电话")) if rings else "",
             " ".join(str(loan.item) for loan in hers)[:2000],
-            short_day(hers[0].due_on),
+            format_short_date(hers[0].due_on),
             "",
         )
         for person, hers in by_person.items()
@@ -83,9 +87,9 @@ def late(station: Station, viewer: Viewer, now: datetime) -> HttpResponse:
 
 def _step(loan: Loan, times: int) -> typeset.Step:
     if loan.state == Loan.State.OUT:
-        when = _("%(day)s以前还") % {"day": short_day(loan.due_on)}
+        when = _("%(day)s以前还") % {"day": format_short_date(loan.due_on)}
     else:
-        day = "" if loan.item.is_book else short_day(local_day(span(loan)[0]))
+        day = "" if loan.item.is_book else format_short_date(to_local_date(span(loan)[0]))
         when = " ".join([day, str(loan.get_state_display()), f"×{times}" if times > 1 else ""]).strip()
     return typeset.Step(str(loan.item), when, "line")
 
@@ -97,7 +101,7 @@ def slip(person: Person, rows: Sequence[Loan], now: datetime) -> HttpResponse:
         by_station.setdefault(loan.station, []).append(_step(loan, times))
     blocks: list[Any] = [typeset.Paragraph(person.name)]
     for station, steps in by_station.items():
-        hours = opening_hours.said(hours_of(station.facility.hours))
+        hours = opening_hours.describe_opening_hours(hours_of(station.facility.hours))
         blocks += [typeset.Heading(str(station)), typeset.Steps(steps), typeset.Paragraph(hours)]
     blocks.append(typeset.Paragraph(_("来不及还，打个电话就能续借。") if by_station else _("现在没有借着的。")))
     first = next(iter(by_station), None)
@@ -105,28 +109,28 @@ def slip(person: Person, rows: Sequence[Loan], now: datetime) -> HttpResponse:
     piece = typeset.LargePrint(
         title=_("借书条"),
         blocks=blocks,
-        community=community_title(path),
-        phone=stations.phone(first) if first else duty_phone(community_of(path), street()),
-        printed=local_day(now),
-        english=in_english(),
+        community=get_community_title(path),
+        phone=stations.phone(first) if first else choose_duty_phone(find_community_of_path(path), find_subdistrict()),
+        printed=to_local_date(now),
+        english=is_english_active(),
     )
     discloses = Disclosure([person.uuid], "loans", gettext_noop("打印借书条"))
-    return as_pdf("large_print", piece, file="borrowed", place_path=path, discloses=discloses)
+    return render_pdf_response("large_print", piece, file="borrowed", place_path=path, discloses=discloses)
 
 
 def labels(copies: Sequence[Copy], station: Station) -> HttpResponse:
     """Render a PDF with a barcode and spine label for each copy."""
-    need(copies, _("那天以后没有登记这么多，没有标签可印。"))
+    require(copies, _("那天以后没有登记这么多，没有标签可印。"))
     pieces = [
         typeset.Label(title=copy.item.title[:40], owner=str(station), code=copy.barcode, spine=copy.item.call_number)
         for copy in copies
     ]
-    return as_pdf("label", pieces, file="labels", discloses=NOBODY)
+    return render_pdf_response("label", pieces, file="labels", discloses=NOBODY)
 
 
 def box_label(box: Box, station: Station) -> HttpResponse:
     """Render a PDF with two barcode labels for the sides of a book box."""
-    return as_pdf(
+    return render_pdf_response(
         "label",
         [typeset.Label(title=_("书箱"), owner=str(station), code=box.barcode)] * 2,
         file="box",
@@ -138,26 +142,26 @@ def new_books(station: Station, address: str, now: datetime) -> HttpResponse:
     """Render a poster of the books that a station added in the last two months."""
     rows = catalogue.new_books(station.place_path, now - NEW, now).filter(station=station)
     items = list(dict.fromkeys(copy.item for copy in rows[: 10 * MOST_NEW]))[:MOST_NEW]
-    need(items, _("这两个月没有新登记的书。"))
+    require(items, _("这两个月没有新登记的书。"))
     blocks: list[Any] = [
         typeset.Steps([typeset.Step(str(item), f"{item.author} {item.call_number}"[-60:], "line") for item in items]),
-        typeset.Paragraph(opening_hours.said(hours_of(station.facility.hours))),
+        typeset.Paragraph(opening_hours.describe_opening_hours(hours_of(station.facility.hours))),
         typeset.Paragraph(_("出门不方便的，打个电话，邻居给您送上门。")),
     ]
     piece = typeset.LargePrint(
         title=_("新书上架"),
         blocks=blocks,
-        printed=local_day(now),
+        printed=to_local_date(now),
         link=f"{address}?at={station.uuid}",
         points=20,
         **_frame(station),
     )
-    return as_pdf("large_print", piece, file="new-books", place_path=station.place_path, discloses=NOBODY)
+    return render_pdf_response("large_print", piece, file="new-books", place_path=station.place_path, discloses=NOBODY)
 
 
 def missing(stocktake: Stocktake, now: datetime) -> HttpResponse:
     """Render the PDF of the copies that a stocktake has not yet found, in shelf order."""
     rows = [(one.item.call_number, one.item.title, one.barcode, "") for one in stock.missing(stocktake)[:MOST_ROWS]]
-    need(rows, _("都找到了。"))
+    require(rows, _("都找到了。"))
     columns = [Column(_("索书号"), 3), Column(_("名称"), 7), Column(_("条码"), 3), Column(_("找到了"), 2)]
     return _list(stocktake.station, "missing", now, NOBODY, title=_("盘点还没扫到的"), columns=columns, rows=rows)

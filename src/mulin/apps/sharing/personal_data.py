@@ -17,63 +17,65 @@ from mulin.core.gate import Viewer
 from mulin.core.notifications import personal, watching
 from mulin.core.people import merging, personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 from mulin.core.records import retention
-from mulin.core.records.days import local_day
-from mulin.core.records.retention import Kept, before
+from mulin.core.records.days import to_local_date
+from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
 DAYS = 30
 NOBODY = {"person": None, "words": "", "answer": "", "look_out": "", "look_back": "", "to_door": False}
 
 
-def _lines(person: Person) -> Iterator[Row]:
+def _lines(person: Person) -> Iterator[PersonalDataRow]:
     for loan in Loan.objects.filter(person=person).select_related("item").order_by("pk"):
         parts = (str(loan.item), str(loan.get_state_display()), loan.words, loan.answer, loan.look_out, loan.look_back)
-        yield Row(loan.asked_at, _("借用"), " ".join(filter(None, parts)), loan.from_path)
+        yield PersonalDataRow(loan.asked_at, _("借用"), " ".join(filter(None, parts)), loan.from_path)
     for turn in Turn.objects.filter(person=person).select_related("item").order_by("pk"):
-        yield Row(None, _("借过一次，用来排先后"), f"{turn.year} {turn.item}", turn.item.place_path)
+        yield PersonalDataRow(None, _("借过一次，用来排先后"), f"{turn.year} {turn.item}", turn.item.place_path)
 
 
-def _fates(person: Person) -> Iterator[Fate]:
-    yield Fate(Loan.objects.filter(person=person))
-    yield Fate(Turn.objects.filter(person=person))
+def _fates(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(Loan.objects.filter(person=person))
+    yield ErasureOutcome(Turn.objects.filter(person=person))
 
 
-def _erase(person: Person, _by: Viewer, now: datetime) -> Done:
+def _erase(person: Person, _by: Viewer, now: datetime) -> ErasureResult:
     """Cancel a person's requests and anonymise all her loans; anything still borrowed stays out, unnamed."""
     hers = Loan.objects.filter(person=person)
     for loan in hers.filter(state__in=WAITING).order_by("item"):
         item = lock(loan.item_id)
         close(loan, Loan.State.DROPPED, now)
         serve(item, now)
-    personal.forget([notices.about(loan) for loan in hers])
-    return Done(hers.update(**NOBODY) + Turn.objects.filter(person=person).delete()[0])
+    personal.delete_notifications_about([notices.about(loan) for loan in hers])
+    return ErasureResult(hers.update(**NOBODY) + Turn.objects.filter(person=person).delete()[0])
 
 
 def _ended(now: datetime, days: int) -> QuerySet[Loan]:
-    return Loan.objects.filter(closed_at__lt=before(now, days), person__isnull=False).order_by("pk")
+    return Loan.objects.filter(closed_at__lt=compute_retention_cutoff(now, days), person__isnull=False).order_by("pk")
 
 
 def _forget(rows: Sequence[Loan], now: datetime) -> int:
     """Anonymise finished loans, keeping the counts; a thing borrowed this year leaves a turn, a book nothing."""
     turns = [loan for loan in rows if loan.state in LENT and not loan.group_id and loan.starts_at]
     Turn.objects.bulk_create(
-        Turn(item_id=loan.item_id, person_id=loan.person_id, year=local_day(now).year)
+        Turn(item_id=loan.item_id, person_id=loan.person_id, year=to_local_date(now).year)
         for loan in turns
-        if loan.person_id and loan.starts_at and local_day(loan.starts_at).year == local_day(now).year
+        if loan.person_id and loan.starts_at and to_local_date(loan.starts_at).year == to_local_date(now).year
     )
     gone = Loan.objects.filter(pk__in=[loan.pk for loan in rows]).update(**NOBODY)
     named = Loan.objects.filter(series__in={loan.series for loan in rows}, person__isnull=False)
     running = set(named.values_list("series", flat=True))
     # The dates of a request share their messages, so these go only with the last date that names the borrower.
     ended = [loan for loan in rows if loan.series not in running]
-    personal.forget([*map(notices.about, ended), *(watching.reference(str(loan.series)) for loan in ended)])
+    personal.delete_notifications_about(
+        [*map(notices.about, ended), *(watching.format_setback_reference(str(loan.series)) for loan in ended)]
+    )
     reminding.forget(rows)
     return gone
 
 
 def _old_turns(now: datetime, days: int) -> QuerySet[Turn]:
-    return Turn.objects.filter(year__lt=local_day(before(now, days)).year).order_by("pk")
+    return Turn.objects.filter(year__lt=to_local_date(compute_retention_cutoff(now, days)).year).order_by("pk")
 
 
 def register() -> None:
@@ -89,9 +91,13 @@ def register() -> None:
         busy=lambda: Loan.objects.filter(state__in=LIVE, person__isnull=False).values("person"),
     )
     moves = ("sharing.Loan.person", "sharing.Turn.person")
-    merging.register("sharing", merging.Part(moves, settle=keep_one_turn, joined=serve_merged, parted=serve_parted))
+    merging.register(
+        "sharing", merging.MergeRules(moves, settle=keep_one_turn, joined=serve_merged, parted=serve_parted)
+    )
     source = gettext_lazy("借阅信息受保护（公共图书馆法第四十三条）；从还回来算起，天数是本地定的")
-    retention.register(Kept("sharing.borrowers", gettext_lazy("谁借过什么"), DAYS, source, _ended, _forget))
+    retention.register(
+        RetentionCategory("sharing.borrowers", gettext_lazy("谁借过什么"), DAYS, source, _ended, _forget)
+    )
     source = gettext_lazy("只用来排当年的先后；从年底算起，天数是本地定的")
     title = gettext_lazy("一年里借工具、车辆和场地的次数")
-    retention.register(Kept("sharing.turns", title, 1, source, _old_turns, retention.delete))
+    retention.register(RetentionCategory("sharing.turns", title, 1, source, _old_turns, retention.delete_rows))

@@ -27,5 +27,5 @@ class LoanPolicy:
 
 def register() -> None:
     for model in (Station, Item, Copy, Box, Rule):
-        gate.register(model, gate.Public())
+        gate.register(model, gate.PublicPolicy())
     gate.register(Loan, LoanPolicy())

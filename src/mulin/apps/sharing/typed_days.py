@@ -15,33 +15,33 @@ from mulin.apps.sharing.actions.lending import compute_due
 from mulin.apps.sharing.models import LENT, Loan
 from mulin.apps.sharing.queries.stations import keeps, terms
 from mulin.core.records.day_corrections import (
-    Source,
-    TypedDay,
-    list_column_days,
+    CorrectableDate,
+    CorrectableDateSource,
+    list_column_dates,
     register,
 )
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import Writer
-from mulin.core.refusals import need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import RegisterWriter
+from mulin.core.refusals import require
 
 
-def _list_days(loan: Loan) -> list[TypedDay]:
+def _list_days(loan: Loan) -> list[CorrectableDate]:
     back = {"closed_at": _("归还时间")} if loan.state == Loan.State.BACK else {}
-    return list_column_days(loan, out_at=_("借出时间"), **back) if loan.state in LENT else []
+    return list_column_dates(loan, out_at=_("借出时间"), **back) if loan.state in LENT else []
 
 
-def _follow(loan: Loan, was: Mapping[str, Any], writer: Writer) -> None:
+def _follow(loan: Loan, was: Mapping[str, Any], writer: RegisterWriter) -> None:
     out, until = loan.out_at or writer.now, loan.closed_at or writer.now
-    need(out <= until, _("归还的时间不能早于借出。"))
+    require(out <= until, _("归还的时间不能早于借出。"))
     others = Loan.objects.filter(copy=loan.copy_id or 0, state__in=LENT).exclude(pk=loan.pk)
     overlapping = others.filter(Q(closed_at=None) | Q(closed_at__gt=out), out_at__lt=until)
-    need(not overlapping.exists(), _("那个时候这一件记着借给了别人，请先更正那一条。"))
+    require(not overlapping.exists(), _("那个时候这一件记着借给了别人，请先更正那一条。"))
     if "out_at" in was:
         loan.asked_at = out if loan.asked_at == was["out_at"] else min(loan.asked_at, out)
         if loan.starts_at == was["out_at"]:
             loan.starts_at = out
         if loan.item.is_book and not loan.renewals:  # the days of other things were agreed, and a renewal counts anew
-            last = terms(loan.item, loan.station, local_day(out)).compute_last_day(local_day(out))
+            last = terms(loan.item, loan.station, to_local_date(out)).compute_last_day(to_local_date(out))
             if (due := compute_due(loan.station, last, out)) != loan.due_on:
                 reminding.withdraw(loan, writer.now)
                 loan.due_on, loan.reminder = due, Loan.Reminder.NONE
@@ -50,7 +50,7 @@ def _follow(loan: Loan, was: Mapping[str, Any], writer: Writer) -> None:
 
 register(
     Loan,
-    Source(
+    CorrectableDateSource(
         may_correct=lambda loan, by: keeps(by, loan.station, timezone.now()),
         list_days=_list_days,
         follow=_follow,

@@ -23,37 +23,40 @@ from mulin.apps.sharing.queries import fairness, loans, scanning, stations
 from mulin.apps.sharing.rules.classes import CLASSES
 from mulin.apps.sharing.rules.terms import span
 from mulin.core import gate
-from mulin.core.groups.models import Group
-from mulin.core.groups.models import Kind as GroupKind
-from mulin.core.groups.queries import run_by
-from mulin.core.language import short_day
-from mulin.core.pages import Request, page
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.groups.queries import list_groups_managed_by
+from mulin.core.language import format_short_date
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
 from mulin.core.places import bookings, opening_hours
-from mulin.core.places.opening_hours_parser import kept as hours_of
-from mulin.core.places.queries import community_title
+from mulin.core.places.opening_hours_parser import parse_opening_hours as hours_of
+from mulin.core.places.queries import get_community_title
 from mulin.core.records import retention
-from mulin.core.records.days import local_day
-from mulin.core.submit import status, submit
+from mulin.core.records.days import to_local_date
+from mulin.core.submit import get_form_status_code, refusal_as_form_error
 
 ROWS, MOST_FOUND, AHEAD = 20, 200, timedelta(days=62)
 State = Loan.State
 
 
 def _hours(station: Station, now: datetime) -> tuple[Station, str, bool | None]:
-    return station, opening_hours.said(hours_of(station.facility.hours)), stations.is_open(station, now)
+    return (
+        station,
+        opening_hours.describe_opening_hours(hours_of(station.facility.hours)),
+        stations.is_open(station, now),
+    )
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def catalogue(request: Request) -> HttpResponse:
     """Show the searchable catalogue of what can be borrowed where, and which stations are open now."""
     viewer, now, asked = request.viewer, timezone.now(), request.GET
-    serving = list(stations.serving(local_day(now)))
+    serving = list(stations.serving(to_local_date(now)))
     at = next((one for one in serving if str(one.uuid) == asked.get("at")), None)
     words = asked.get("q", "").replace("\x00", "").strip(" \u3000。《》")[:60]
     kind = asked["kind"] if asked.get("kind") in Kind.values else ""
     letter = asked["class"] if asked.get("class") in CLASSES else ""
-    rows = gate.visible(listed.found(words, kind=kind, letter=letter, station=at), viewer, "search")
+    rows = gate.filter_visible(listed.found(words, kind=kind, letter=letter, station=at), viewer, "search")
     shown = Paginator(rows[:MOST_FOUND] if words else rows, ROWS).get_page(asked.get("page"))
     context = {
         "page": shown,
@@ -63,7 +66,7 @@ def catalogue(request: Request) -> HttpResponse:
         "asked": {"words": words, "kind": kind, "letter": letter, "at": at},
         "more": "+" if words and shown.paginator.count == MOST_FOUND else "",
         "filtered": words or kind or letter or at,
-        "keeper": bool(viewer.ref) and stations.kept_by(viewer, local_day(now)).exists(),
+        "keeper": bool(viewer.ref) and stations.kept_by(viewer, to_local_date(now)).exists(),
     }
     return render(request, "sharing/catalogue.html", context)
 
@@ -71,7 +74,7 @@ def catalogue(request: Request) -> HttpResponse:
 def _taken(item: Item, now: datetime) -> list[bookings.Booking]:
     """Return the periods in the next two months for which an item is already reserved."""
     if item.facility_id:
-        return bookings.taken([item.facility_id], now, now + AHEAD)[item.facility_id]
+        return bookings.group_bookings_by_room([item.facility_id], now, now + AHEAD)[item.facility_id]
     rows = item.loans.filter(state__in=HOLDING, starts_at__lt=now + AHEAD, ends_at__gt=now).order_by("starts_at")
     return [] if item.is_book else [bookings.Booking(0, *span(loan)) for loan in rows]
 
@@ -79,10 +82,10 @@ def _taken(item: Item, now: datetime) -> list[bookings.Booking]:
 def _ask_form(request: Request, item: Item, where: set[int], *, keeper: bool, now: datetime) -> AskForm:
     form = AskForm(request.POST or None, item=item, keeper=keeper)
     if item.is_book:
-        form.set_queryset("station", stations.serving(local_day(now)).filter(pk__in=where))
+        form.set_queryset("station", stations.serving(to_local_date(now)).filter(pk__in=where))
     else:
         clubs = Q(kind__in=(GroupKind.ASSOCIATION, GroupKind.TEAM, GroupKind.COMMITTEE), ended_on=None)
-        groups = Group.objects.filter(clubs) if keeper else run_by(request.viewer, local_day(now))
+        groups = Group.objects.filter(clubs) if keeper else list_groups_managed_by(request.viewer, to_local_date(now))
         form.set_queryset("group", groups.order_by("place_path", "name"))
     if keeper and not request.viewer.person:
         form.fields["reader"].required, form.fields["reader"].help_text = True, _("扫邻里卡，或者写姓名和门牌")
@@ -92,7 +95,7 @@ def _ask_form(request: Request, item: Item, where: set[int], *, keeper: bool, no
 def _ask_for_book(request: Request, item: Item, person: Person, data: dict[str, Any], now: datetime) -> None:
     station, viewer = data["station"], request.viewer
     loan = waiting.ask(item=item, person=person, station=station, to_door=data["to_door"], by=viewer, now=now)
-    facts = {"name": person.name, "station": loan.station, "day": short_day(loan.due_on)}
+    facts = {"name": person.name, "station": loan.station, "day": format_short_date(loan.due_on)}
     if loan.state == State.ASKED:
         said = _("%(name)s排在第 %(place)s 位。书还回来就留着，社区会告诉一声。")
         facts["place"] = loans.places_in_queues([item.pk])[loan.pk]
@@ -108,9 +111,9 @@ def _ask_for_days(request: Request, item: Item, person: Person, form: AskForm, n
     said = {name: form.cleaned_data[name] for name in ("group", "words", "key", "anyway") if name in form.fields}
     rows = reserving.reserve(item=item, person=person, wish=form.wish(), by=request.viewer, now=now, **said)
     missed = [loan for loan in rows if loan.state == State.MISSED]
-    days = _("、").join(short_day(local_day(span(loan)[0])) for loan in missed)
+    days = _("、").join(format_short_date(to_local_date(span(loan)[0])) for loan in missed)
     told = " ".join([_("%(days)s已经有人用，没有约上。") % {"days": days}, *(loan.answer for loan in missed[:3])])
-    if missed and item.facility and (free := bookings.free(*span(missed[0]), near=item.facility)):
+    if missed and item.facility and (free := bookings.list_free_rooms(*span(missed[0]), near=item.facility)):
         rooms = _("、").join(room.title for room in free[: bookings.MOST_OFFERED])
         told = f"{told} {_('这个时候还空着的：%(rooms)s。') % {'rooms': rooms}}"
     if len(missed) == len(rows):
@@ -119,21 +122,23 @@ def _ask_for_days(request: Request, item: Item, person: Person, form: AskForm, n
     messages.success(request, _("记下了，等%(station)s答复。") % {"station": item.station})
     first = next(loan for loan in rows if loan.state != State.MISSED)
     if first.fetch_on and first.has_other_days:
-        days_open = {"fetch": short_day(first.fetch_on), "due": short_day(first.due_on)}
+        days_open = {"fetch": format_short_date(first.fetch_on), "due": format_short_date(first.due_on)}
         messages.info(request, _("照开门的日子，%(fetch)s来拿，%(due)s还。") % days_open)
     if missed:
         messages.warning(request, told)
     return True
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def item(request: Request, uuid: UUID) -> HttpResponse:
     """Show an item's copies and free dates, with the form to request it for oneself or, as a keeper, another."""
     viewer, now = request.viewer, timezone.now()
-    row = gate.get(Item.objects.select_related("picture", "station__facility"), viewer, "read", uuid=uuid)
+    row = gate.get_visible_or_404(
+        Item.objects.select_related("picture", "station__facility"), viewer, "read", uuid=uuid
+    )
     every = list(listed.copies([row]))
     copies = [copy for copy in every if copy.state not in listed.GONE]
-    kept = list(stations.kept_by(viewer, local_day(now))) if viewer.ref else []
+    kept = list(stations.kept_by(viewer, to_local_date(now))) if viewer.ref else []
     keeper = viewer.can_somewhere(stations.VERB) or any(copy.station in kept for copy in copies)
     form = None
     if copies and (keeper or viewer.person):
@@ -141,7 +146,7 @@ def item(request: Request, uuid: UUID) -> HttpResponse:
     if request.method == "POST" and form is None:
         raise Http404
     if form and form.is_valid():
-        with submit(form):
+        with refusal_as_form_error(form):
             typed = form.cleaned_data.get("reader")
             person = scanning.reader(typed, viewer) if typed else Person.objects.get(uuid=viewer.person)
             if row.is_book:
@@ -153,36 +158,36 @@ def item(request: Request, uuid: UUID) -> HttpResponse:
         "copies": copies,
         "form": form,
         "main_class_name": CLASSES.get(row.call_number[:1], ""),
-        "owner": community_title(row.place_path),
+        "owner": get_community_title(row.place_path),
         "taken": _taken(row, now),
-        "terms": stations.terms(row, copies[0].station if copies else row.station, local_day(now)),
+        "terms": stations.terms(row, copies[0].station if copies else row.station, to_local_date(now)),
         "may_edit": any(copy.home in kept for copy in every),
     }
-    return render(request, "sharing/item.html", context, status=status(request))
+    return render(request, "sharing/item.html", context, status=get_form_status_code(request))
 
 
-@page(signed_in=True)
+@declare_page_access(signed_in=True)
 def mine(request: Request) -> HttpResponse:
     """List the viewer's current loans, pending requests and recently ended loans."""
     viewer, now = request.viewer, timezone.now()
     if not viewer.person:
         raise Http404
-    rows = list(gate.visible(Loan.objects.select_related(*loans.JOINS), viewer, "own").order_by("due_on", "pk"))
+    rows = list(gate.filter_visible(Loan.objects.select_related(*loans.JOINS), viewer, "own").order_by("due_on", "pk"))
     if "print" in request.GET:
         return paper.slip(Person.objects.get(uuid=viewer.person), rows, now)
     queued = {loan.item_id for loan in rows if loan.state == State.ASKED and loan.item.is_book}
     places = loans.places_in_queues(queued)
-    forgetting = retention.find("sharing.borrowers")
+    forgetting = retention.find_retention_category("sharing.borrowers")
     context = {
         "live": [(loan, n, places.get(loan.pk)) for loan, n in loans.firsts(one for one in rows if one.state in LIVE)],
         "ended": loans.firsts(one for one in reversed(rows) if one.state not in LIVE)[:ROWS],
-        "today": local_day(now),
-        "days": retention.days_of(forgetting, on=local_day(now)) if forgetting else 0,
+        "today": to_local_date(now),
+        "days": retention.get_retention_days(forgetting, on=to_local_date(now)) if forgetting else 0,
     }
     return render(request, "sharing/mine.html", context)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def fair(request: Request) -> HttpResponse:
     """Show what each community lent and borrowed in a year."""
     this, asked = timezone.localdate().year, request.GET.get("year", "")

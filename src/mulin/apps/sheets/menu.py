@@ -2,6 +2,6 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 
-register(Entry("sheets:forms", pgettext_lazy("menu", "填表"), Group.RESIDENTS, 15, tasks=("sheets.",)))
+register(MenuEntry("sheets:forms", pgettext_lazy("menu", "填表"), MenuGroup.RESIDENTS, 15, tasks=("sheets.",)))

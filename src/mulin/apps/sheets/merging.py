@@ -5,4 +5,4 @@ from mulin.core.people import merging
 
 def register() -> None:
     """Register the merge rule for filled lists; a list that names both records keeps both."""
-    merging.register("sheets", merging.Part(moves=("sheets.Listed.person",)))
+    merging.register("sheets", merging.MergeRules(moves=("sheets.Listed.person",)))

@@ -15,19 +15,19 @@ from mulin.apps.sheets.queries.opening import VERB
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 
 def list_owed_answers(viewer: Viewer, now: datetime) -> QuerySet[Answer]:  # noqa: ARG001
     """Return the answers that the viewer's communities have yet to submit; none for office staff."""
-    rows = gate.visible(Answer.objects.filter(fill=None, collection__closed_at=None), viewer, "list")
+    rows = gate.filter_visible(Answer.objects.filter(fill=None, collection__closed_at=None), viewer, "list")
     return rows.none() if viewer.can_somewhere(COLLECT) else rows
 
 
 def _list_ripe_collections(viewer: Viewer, now: datetime) -> QuerySet[Collection]:
     waiting = Exists(Answer.objects.filter(collection=OuterRef("pk"), fill=None))
     rows = Collection.objects.filter(viewer.build_scope_filter(COLLECT), closed_at=None)
-    return rows.filter(~Q(waiting) | Q(due_on__lte=local_day(now)))
+    return rows.filter(~Q(waiting) | Q(due_on__lte=to_local_date(now)))
 
 
 def _build_url(key: str) -> str:
@@ -36,7 +36,7 @@ def _build_url(key: str) -> str:
 
 def register() -> None:
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="sheets.answer",
             title=_("填报街道下发的表"),
             verb=VERB,
@@ -48,7 +48,7 @@ def register() -> None:
             icon="file-text",
             covers=("sheets.Collection.due_on",),
         ),
-        owed.Kind(
+        owed.TaskType(
             name="sheets.join",
             title=_("汇总各社区的表"),
             verb=COLLECT,

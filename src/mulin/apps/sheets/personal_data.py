@@ -12,23 +12,23 @@ from mulin.apps.sheets.models import Fill, Listed
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 
 
-def _list_rows(person: Person) -> Iterator[Row]:
+def _list_rows(person: Person) -> Iterator[PersonalDataRow]:
     rows = Listed.objects.filter(person=person).order_by("pk")
     for done_at, title in rows.values_list("fill__done_at", "fill__title"):
-        yield Row(done_at, _("列入了社区填的表"), title, _("填表记录"))
+        yield PersonalDataRow(done_at, _("列入了社区填的表"), title, _("填表记录"))
 
 
-def _list_fates(person: Person) -> Iterator[Fate]:
-    yield Fate(Listed.objects.filter(person=person))
+def _list_fates(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(Listed.objects.filter(person=person))
 
 
-def _erase(person: Person, by: Viewer, now: datetime) -> Done:  # noqa: ARG001
+def _erase(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
     # A fill refers to the person by uuid inside its JSON answers, not by a foreign key.
     Fill.objects.filter(answers__contains=str(person.uuid)).update(answers="", file=b"", file_name="")
-    return Done(Listed.objects.filter(person=person).delete()[0])
+    return ErasureResult(Listed.objects.filter(person=person).delete()[0])
 
 
 def register() -> None:

@@ -39,5 +39,5 @@ class FillPolicy:
 def register() -> None:
     gate.register(RememberedForm, RememberedFormPolicy())
     gate.register(Fill, FillPolicy())
-    gate.register(Collection, gate.Holders(COLLECT))
-    gate.register(Answer, gate.Holders(VERB))
+    gate.register(Collection, gate.PermissionPolicy(COLLECT))
+    gate.register(Answer, gate.PermissionPolicy(VERB))

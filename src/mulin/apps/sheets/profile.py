@@ -14,9 +14,9 @@ from mulin.core.people.models import Person
 from mulin.core.workbench import Link
 
 
-def _build_profile(person: Person, viewer: Viewer, now: datetime) -> profile.Profile:  # noqa: ARG001
+def _build_profile(person: Person, viewer: Viewer, now: datetime) -> profile.ProfileSection:  # noqa: ARG001
     link = Link(_("填申请表"), reverse("sheets:for_person", args=[person.uuid]), "file-text", _("档案"), frequent=True)
-    return profile.Profile(links=[link] if viewer.can(VERB, person.place_path) else [])
+    return profile.ProfileSection(links=[link] if viewer.can(VERB, person.place_path) else [])
 
 
 def register() -> None:

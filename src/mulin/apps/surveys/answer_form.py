@@ -18,7 +18,7 @@ from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.questions import Question
 from mulin.apps.voice.forms.fields import NameField, WordsField
 from mulin.core.fields import TokenForm
-from mulin.core.submit import submit
+from mulin.core.submit import refusal_as_form_error
 
 RANKED = 5  # places one is asked for on a screen, however many options there are
 
@@ -197,7 +197,7 @@ class AnswerForm(TokenForm):
                 data[asked.key] = [data.get(f"{asked.key}_{place}") or "0" for place in range(1, asked.top + 1)]
             if asked.key not in data or asked.kind == rules.TEXT:
                 continue
-            with submit(self, asked.key):
+            with refusal_as_form_error(self, asked.key):
                 data[asked.key] = rules.read(asked, data[asked.key])
         return data
 

@@ -15,7 +15,7 @@ from mulin.apps.surveys.rules import yearly
 from mulin.apps.surveys.rules.results import Given
 from mulin.core.measured import LANDLESS, NEWCOMERS
 from mulin.core.records import definitions
-from mulin.core.records.definitions import Case, Definition, Door, Shape, Span
+from mulin.core.records.definitions import Aggregation, IndicatorDefinition, IndicatorLink, MonthRange, Observation
 
 HOUR, BURST = timedelta(hours=1), 30  # so many forms in an hour, of one worker or else of one community, are marked
 SENTENCES = {
@@ -26,12 +26,12 @@ SENTENCES = {
 }
 
 
-def _ended(span: Span) -> Survey | None:
+def _ended(span: MonthRange) -> Survey | None:
     rows = Survey.objects.filter(yearly=yearly.EDITION, opened_at__isnull=False).select_related("thread")
     return span.memoize("yearly", lambda: next((one for one in rows if span.first <= one.last_day <= span.last), None))
 
 
-def _about(span: Span) -> tuple[str, date, date] | None:
+def _about(span: MonthRange) -> tuple[str, date, date] | None:
     survey = _ended(span)
     return (survey.thread.number, min(survey.opens_on, survey.last_day), survey.last_day) if survey else None
 
@@ -48,45 +48,45 @@ def _bursts(came: Sequence[tuple[str, datetime]]) -> set[int]:
     return found
 
 
-def _forms(survey: Survey) -> list[tuple[Given | None, Case]]:
+def _forms(survey: Survey) -> list[tuple[Given | None, Observation]]:
     """Return each sampled household's answers, if any, with its case for the indicators."""
     rows = asking.counted(survey).exclude(stratum="").order_by("uuid")  # the order of `weighed`
     how = list(rows.values_list("by", "place_path", "at", "proxy"))
     rushed = _bursts([(by or path, at) for by, path, at, _proxy in how])
-    found: list[tuple[Given | None, Case]] = []
+    found: list[tuple[Given | None, Observation]] = []
     for at, one in enumerate(asking.weighed(survey)[0] if how else ()):
         groups = tuple(name for name, of in ((NEWCOMERS, yearly.LIVED), (LANDLESS, yearly.LAND)) if _yes(one, of.key))
-        case = Case(
+        case = Observation(
             one.place, 0, noted=how[at][3], rushed=at in rushed, weight=one.weight, unseen=one.unseen, groups=groups
         )
         found.append((one, case))
     unanswered = survey.invitations.exclude(stratum="").exclude(outcome=Invitation.Outcome.ANSWERED)
-    return found + [(None, Case(path, None)) for path in unanswered.values_list("place_path", flat=True)]
+    return found + [(None, Observation(path, None)) for path in unanswered.values_list("place_path", flat=True)]
 
 
 def _yes(given: Given, key: str) -> bool:
     return 1 in given.values.get(key, ())
 
 
-def _cases(key: str, span: Span) -> Iterator[Case]:
+def _cases(key: str, span: MonthRange) -> Iterator[Observation]:
     survey = _ended(span)
     for given, case in span.memoize("yearly forms", lambda: _forms(survey) if survey else []):
         said = given and given.values.get(key)
         yield case._replace(good=int(_yes(given, key)) if given and said else None, silent=not said)
 
 
-def _unreached(span: Span) -> Iterator[Case]:
+def _unreached(span: MonthRange) -> Iterator[Observation]:
     survey, outcome = _ended(span), Invitation.Outcome
     drawn = Invitation.objects.filter(survey=survey).exclude(stratum="").exclude(outcome=outcome.EMPTY)
     for path, how in drawn.values_list("place_path", "outcome") if survey else ():
-        yield Case(path, int(how in {outcome.WAITING, outcome.AWAY}), weight=1)
+        yield Observation(path, int(how in {outcome.WAITING, outcome.AWAY}), weight=1)
 
 
 def register() -> None:
     """Register the four yearly survey indicators, and the share of sampled households never reached."""
     for heading, (title, sentence) in SENTENCES.items():
         definitions.register(
-            Definition(
+            IndicatorDefinition(
                 key=heading,
                 heading=heading,
                 lead=True,
@@ -101,18 +101,18 @@ def register() -> None:
                     "每份答卷按那里有多少户、家里有几位大人算轻重，所以和直接除出来的不完全一样。"
                 ),
                 count=partial(_cases, yearly.OUTCOMES[heading].key),
-                shape=Shape.ASKED,
+                shape=Aggregation.ASKED,
                 chance=True,
                 about=_about,
                 version=yearly.EDITION,
                 doors=(
-                    Door(_("为这件事开个恳谈会"), "meetings:new", "meeting.call", "way=talk"),
-                    Door(_("说说您怎么想"), "voice:say"),
+                    IndicatorLink(_("为这件事开个恳谈会"), "meetings:new", "meeting.call", "way=talk"),
+                    IndicatorLink(_("说说您怎么想"), "voice:say"),
                 ),
             )
         )
     definitions.register(
-        Definition(
+        IndicatorDefinition(
             key="not-asked",
             heading="happiness",
             title=_("抽到了、没有问到的人家"),
@@ -122,7 +122,7 @@ def register() -> None:
             how=_("没有上过门的、几次都不在家的，都算没有问到；没人住的不算。只挑好说话的人家问，这个数就会变大。"),
             count=_unreached,
             caveat=True,
-            shape=Shape.ASKED,
+            shape=Aggregation.ASKED,
             about=_about,
             version=yearly.EDITION,
         )

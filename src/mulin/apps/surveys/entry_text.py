@@ -9,8 +9,8 @@ from typing import Any
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from mulin.core.language import short_day
-from mulin.core.records.writing import Line
+from mulin.core.language import format_short_date
+from mulin.core.records.writing import EntryData
 
 
 def _closed(fact: dict[str, Any]) -> tuple[str, str]:
@@ -41,7 +41,7 @@ TELL: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
     "survey_opened": _opened,
     "survey_corrected": lambda fact: (_("改了问卷里的错别字"), f"{fact['was']} → {fact['now']}"),
     "survey_extended": lambda fact: (
-        _("延长到 %(day)s 截止") % {"day": short_day(date.fromisoformat(fact["now"]))},
+        _("延长到 %(day)s 截止") % {"day": format_short_date(date.fromisoformat(fact["now"]))},
         "",
     ),
     "survey_closed": _closed,
@@ -51,6 +51,6 @@ TELL: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
 }
 
 
-def tell(line: Line) -> tuple[str, str]:
+def tell(line: EntryData) -> tuple[str, str]:
     """Return the sentence and detail text for a register entry of a survey."""
     return TELL[line.verb](line.payload)

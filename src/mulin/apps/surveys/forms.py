@@ -16,10 +16,10 @@ from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules import spending
 from mulin.apps.surveys.rules.questions import Question
 from mulin.core import costs
-from mulin.core.fields import DayField, TokenForm, WholeField, WholeInput
-from mulin.core.places.choosing import WithPlaces
+from mulin.core.fields import DayField, IntegerInput, TokenForm, WholeNumberField
+from mulin.core.places.choosing import PlaceChoicesMixin
 from mulin.core.places.models import Place
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 SQUARE_METRES = "m²"
 AREA = re.compile(r"(?:平方米|平米|平方|㎡|m²|m2)[。；;]?(?=[ \t\r]*$)", re.MULTILINE)
@@ -39,7 +39,7 @@ RULE_CHOICES = (
 )
 
 
-class PlanForm(WithPlaces, TokenForm):
+class PlanForm(PlaceChoicesMixin, TokenForm):
     """The form for a survey's subject, dates and respondents."""
 
     title = forms.CharField(label=_("标题"), max_length=120)
@@ -52,8 +52,8 @@ class PlanForm(WithPlaces, TokenForm):
     place = forms.ModelChoiceField(
         label=_("调查范围"), queryset=Place.objects.none(), empty_label=None, to_field_name="path"
     )
-    youngest = WholeField(label=_("年龄下限"), min_value=0, max_value=120, initial=18)
-    oldest = WholeField(label=_("年龄上限"), min_value=0, max_value=120, initial=120)
+    youngest = WholeNumberField(label=_("年龄下限"), min_value=0, max_value=120, initial=18)
+    oldest = WholeNumberField(label=_("年龄上限"), min_value=0, max_value=120, initial=120)
     opens_on = DayField(label=_("开始日期"))
     closes_on = DayField(label=_("截止日期"))
     counting = forms.ChoiceField(
@@ -99,12 +99,12 @@ class QuestionForm(forms.Form):
         widget=forms.Select(attrs=_only("budget")),
         help_text=_("随问卷公布，开始调查后不能修改"),
     )
-    most = WholeField(
+    most = WholeNumberField(
         label=_("最多选几个"),
         required=False,
         min_value=1,
         max_value=rules.MOST_OPTIONS,
-        widget=WholeInput(_only("many budget")),
+        widget=IntegerInput(_only("many budget")),
         help_text=_("空着就不限"),
     )
     unit = forms.CharField(
@@ -146,7 +146,7 @@ class QuestionForm(forms.Form):
         data = self.cleaned_data
         options = tuple(line.strip() for line in data["options"].splitlines() if line.strip())
         if data["kind"] == rules.AGREE:  # statements are pasted from a numbered list, and the form numbers them again
-            options = tuple(costs.unnumbered(options))
+            options = tuple(costs.strip_line_numbers(options))
         chosen = data["kind"] in {rules.ONE, rules.MANY, rules.RANK, rules.AGREE}
         earlier = self.before.get(data["when"])
         among = rules.read(Question("", rules.MANY, "", options=("",) * earlier.top), data["among"]) if earlier else []
@@ -167,11 +167,11 @@ class QuestionForm(forms.Form):
     def _add_budget_and_costs(self, asked: Question) -> Question:
         """Add the budget and the options' costs to a question; a total in square metres makes them all areas."""
         data = self.cleaned_data
-        need(data["money"], gettext("请写一共有多少。"))
+        require(data["money"], gettext("请写一共有多少。"))
         total, areas = AREA.subn("", data["money"])
         unit = SQUARE_METRES if areas else ""
-        money = costs.amount(total, unit)
-        listed = costs.options(AREA.sub("", data["options"]) if areas else data["options"], money, unit)
+        money = costs.parse_amount(total, unit)
+        listed = costs.parse_costed_options(AREA.sub("", data["options"]) if areas else data["options"], money, unit)
         names, prices = zip(*listed, strict=True)
         return replace(asked, options=names, costs=prices, money=money, unit=unit, rule=data["rule"])
 

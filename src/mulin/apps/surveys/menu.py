@@ -2,13 +2,13 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 
 register(
-    Entry(
+    MenuEntry(
         "surveys:list_desk",
         pgettext_lazy("menu", "问卷调查"),
-        Group.MEETINGS,
+        MenuGroup.MEETINGS,
         30,
         verbs=("voice.record",),
         near=("/desk/survey/",),

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from mulin.apps.surveys.models import Survey, SurveyAnswer
 from mulin.core.people import merging
-from mulin.core.people.merging import Merging, Part
+from mulin.core.people.merging import MergeContext, MergeRules
 
 
-def _settle(work: Merging) -> None:
+def _settle(work: MergeContext) -> None:
     """Count only a merged person's latest answer to each open survey, since one person answers once."""
     counting = SurveyAnswer.objects.filter(replaced_at=None, survey__state=Survey.State.OPEN)
     seen = set[int]()
@@ -18,4 +18,4 @@ def _settle(work: Merging) -> None:
 
 
 def register() -> None:
-    merging.register("surveys", Part(moves=("surveys.SurveyAnswer.person",), settle=_settle))
+    merging.register("surveys", MergeRules(moves=("surveys.SurveyAnswer.person",), settle=_settle))

@@ -15,7 +15,7 @@ from typing import Any
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 
 class Counting(models.TextChoices):
@@ -77,7 +77,7 @@ class Survey(models.Model):
     @property
     def last_day(self) -> date:
         """Return the last day answers were accepted: the announced one, or that of an earlier closing."""
-        return min(self.closes_on, local_day(self.closed_at)) if self.closed_at else self.closes_on
+        return min(self.closes_on, to_local_date(self.closed_at)) if self.closed_at else self.closes_on
 
     @property
     def frame_counts(self) -> dict[str, int]:

@@ -12,19 +12,19 @@ from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.queries.surveys import filter_enough_answers
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 
 def _surveys(viewer: Viewer, now: datetime) -> QuerySet[Survey]:
     """Return the viewer's overdue open surveys, and the closed ones with enough answers to publish."""
     enough = filter_enough_answers()
-    over = Q(state=Survey.State.OPEN, closes_on__lt=local_day(now)) | Q(enough, state=Survey.State.CLOSED)
+    over = Q(state=Survey.State.OPEN, closes_on__lt=to_local_date(now)) | Q(enough, state=Survey.State.CLOSED)
     return Survey.objects.filter(viewer.build_scope_filter("survey.run"), over)
 
 
 def register() -> None:
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="voice.survey",
             title=_("公布问卷结果"),
             verb="survey.run",

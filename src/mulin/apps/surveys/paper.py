@@ -18,10 +18,10 @@ from mulin.apps.surveys.rules import agreeing, spending
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.questions import Question
 from mulin.core.exports import NOBODY
-from mulin.core.language import in_english
-from mulin.core.pdf_response import as_pdf
+from mulin.core.language import is_english_active
+from mulin.core.pdf_response import render_pdf_response
 from mulin.core.places.models import Place
-from mulin.core.places.queries import communities, community_path, duty_phone, street
+from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path, list_communities
 from mulin.engines import typeset
 
 LINK = re.compile(r"/survey/([^/]{1,24})/answer/#([0-9A-Z]{4}-[0-9A-Z]{4})$")
@@ -104,7 +104,7 @@ def _large(survey: Survey, *, code: str, link: str, place: str, phone: str, toda
         number=survey.thread.number,
         link=link,
         code=code,
-        english=in_english(),
+        english=is_english_active(),
         to=to,
     )
 
@@ -120,12 +120,12 @@ def forms_pdf(
 ) -> HttpResponse:
     """Render one questionnaire per household; its code is in the QR link's fragment, which no server sees."""
     link = request.build_absolute_uri(reverse("surveys:answer", kwargs={"number": survey.thread.number}))
-    named = {place.path: place for place in communities()}
-    whole = street()
-    duty = duty_phone(whole)
+    named = {place.path: place for place in list_communities()}
+    whole = find_subdistrict()
+    duty = choose_duty_phone(whole)
     pieces: list[typeset.Form | typeset.LargePrint] = []
     for row in rows:
-        place: Place | None = named.get(community_path(row.place_path)) or whole
+        place: Place | None = named.get(get_community_path(row.place_path)) or whole
         name, phone, code = place.title if place else "", (place.phone if place else "") or duty, code_of(row)
         here, to = f"{link}#{code}", row.household.door.title if row.household else ""
         if large:
@@ -143,10 +143,10 @@ def forms_pdf(
                 code=code,
                 numbered=False,
                 to=to,
-                english=in_english(),
+                english=is_english_active(),
             )
         )
-    return as_pdf(
+    return render_pdf_response(
         "large_print" if large else "form",
         pieces,
         file=f"{survey.thread.number}-forms",
@@ -174,7 +174,7 @@ def _wall(survey: Survey) -> list[typeset.Block]:
 
 def results_pdf(request: HttpRequest, survey: Survey, *, today: date) -> HttpResponse:
     """Render a survey's results as a wall poster, in the largest print that fits."""
-    whole = street()
+    whole = find_subdistrict()
     place = survey.place
     piece = typeset.Poster(
         community=place.title,
@@ -182,11 +182,11 @@ def results_pdf(request: HttpRequest, survey: Survey, *, today: date) -> HttpRes
         title=survey.title,
         blocks=_wall(survey),
         day=today,
-        phone=duty_phone(place, whole),
+        phone=choose_duty_phone(place, whole),
         link=request.build_absolute_uri(reverse("surveys:survey", kwargs={"number": survey.thread.number})),
         number=survey.thread.number,
-        english=in_english(),
+        english=is_english_active(),
     )
-    return as_pdf(
+    return render_pdf_response(
         "poster", piece, file=f"{survey.thread.number}-results", place_path=survey.thread.place_path, discloses=NOBODY
     )

@@ -18,9 +18,9 @@ from mulin.apps.surveys.queries.surveys import filter_enough_answers
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 from mulin.core.records import retention
-from mulin.core.records.retention import Kept, before
+from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
 A_YEAR, THREE_YEARS = 365, 1096
 
@@ -34,41 +34,43 @@ def _door_stays() -> str:
     return _("抽到的是一户，不是一个人；收齐以后就和答卷断开了")
 
 
-def _lines(person: Person) -> Iterator[Row]:
+def _lines(person: Person) -> Iterator[PersonalDataRow]:
     shared = _door_stays()
     if person.household_id:
         drawn = Invitation.objects.filter(household=person.household_id).select_related("survey__thread")
         for row in drawn.order_by("pk"):
-            yield Row(row.survey.made_at, _("抽到家里答问卷"), row.survey.title, row.survey.thread.number, shared)
+            yield PersonalDataRow(
+                row.survey.made_at, _("抽到家里答问卷"), row.survey.title, row.survey.thread.number, shared
+            )
     for answer in _answers(person):
         texts = "　".join(words.text for words in answer.words.all())
-        yield Row(
+        yield PersonalDataRow(
             answer.at, _("留了姓名的答卷"), f"{answer.survey.title}　{texts}".strip(), answer.survey.thread.number
         )
 
 
-def _fates(person: Person) -> Iterator[Fate]:
+def _fates(person: Person) -> Iterator[ErasureOutcome]:
     if person.household_id:
-        yield Fate(Invitation.objects.filter(household=person.household_id), _door_stays())
-    yield Fate(SurveyAnswer.objects.filter(person=person))
+        yield ErasureOutcome(Invitation.objects.filter(household=person.household_id), _door_stays())
+    yield ErasureOutcome(SurveyAnswer.objects.filter(person=person))
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> Done:  # noqa: ARG001
+def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
     """Anonymise a person's named answers and delete their free text; the figures remain in the results."""
     kept = [row.stays for row in _lines(person) if row.stays]
     with transaction.atomic():
         hers = list(_answers(person).values_list("pk", flat=True))
         SurveyWords.objects.filter(answer__in=hers).delete()
         SurveyAnswer.objects.filter(pk__in=hers).update(person=None, name="")
-    return Done(len(hers), tuple(personal_data.kept(kept)))
+    return ErasureResult(len(hers), tuple(personal_data.count_retention_reasons(kept)))
 
 
 def _old_words(now: datetime, days: int) -> QuerySet[SurveyWords]:
-    return SurveyWords.objects.filter(answer__survey__closed_at__lt=before(now, days)).order_by("pk")
+    return SurveyWords.objects.filter(answer__survey__closed_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
 def _old_answers(now: datetime, days: int) -> QuerySet[SurveyAnswer]:
-    return SurveyAnswer.objects.filter(survey__closed_at__lt=before(now, days)).order_by("pk")
+    return SurveyAnswer.objects.filter(survey__closed_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
 def _old_doors(now: datetime, days: int) -> QuerySet[Invitation]:
@@ -77,7 +79,7 @@ def _old_doors(now: datetime, days: int) -> QuerySet[Invitation]:
     They stay while the results can still be published, because those count them.
     """
     done = Q(survey__state=Survey.State.PUBLISHED) | ~filter_enough_answers("survey")
-    return Invitation.objects.filter(done, survey__closed_at__lt=before(now, days)).order_by("pk")
+    return Invitation.objects.filter(done, survey__closed_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
 def register() -> None:
@@ -97,4 +99,4 @@ def register() -> None:
         ("survey.doors", gettext_lazy("问卷抽到了哪几户"), A_YEAR, _old_doors),
         ("survey.answers", gettext_lazy("一份一份的答卷"), THREE_YEARS, _old_answers),
     ):
-        retention.register(Kept(name, title, days, local, due, retention.delete))
+        retention.register(RetentionCategory(name, title, days, local, due, retention.delete_rows))

@@ -7,7 +7,7 @@ from django.db.models import Q, QuerySet
 from mulin.apps.surveys.models import Survey, SurveyAnswer
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.places.queries import prefixes
+from mulin.core.places.queries import list_path_prefixes
 
 _DRAFT = Q(state=Survey.State.DRAFT)
 
@@ -23,7 +23,7 @@ class SurveyPolicy:
             inside = Q(pk__in=[])
             for grant in viewer.grants:  # a street's survey is also gone round with in each community
                 if grant.verb == "voice.record":
-                    inside |= Q(place_path__in=prefixes(grant.path))
+                    inside |= Q(place_path__in=list_path_prefixes(grant.path))
             return rows.filter(
                 viewer.build_scope_filter("survey.run") | (inside | viewer.build_scope_filter("voice.record")) & ~_DRAFT
             )

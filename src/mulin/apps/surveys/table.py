@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from django.db.models import QuerySet
 
 from mulin.apps.surveys.models import Invitation, Survey
-from mulin.core.places.queries import community_title
+from mulin.core.places.queries import get_community_title
 
 
 def survey_table(rows: QuerySet[Survey]) -> Iterator[tuple[object, ...]]:
@@ -22,4 +22,4 @@ def door_table(rows: QuerySet[Invitation]) -> Iterator[tuple[object, ...]]:
     yield "社区", "门牌", "怎么样", "去过几次"
     for row in rows:
         door = row.household.door.title if row.household and row.household.door else row.place_path
-        yield community_title(row.place_path), door, row.get_outcome_display(), row.visits
+        yield get_community_title(row.place_path), door, row.get_outcome_display(), row.visits

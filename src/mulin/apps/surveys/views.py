@@ -23,12 +23,12 @@ from mulin.apps.surveys.rules.questions import BUDGET
 from mulin.apps.voice.views.remembering import remember
 from mulin.core import gate
 from mulin.core.access import limits
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
-from mulin.core.places.queries import communities
+from mulin.core.places.queries import list_communities
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
-from mulin.core.submit import status, submit
+from mulin.core.records.days import to_local_date
+from mulin.core.submit import get_form_status_code, refusal_as_form_error
 
 ROWS = 20
 WRONG = 20  # codes that did not fit, from one address in an hour
@@ -37,21 +37,23 @@ A_DAY = 30  # answers without a code from one address in a day
 
 def _survey(request: Request, number: str) -> Survey:
     viewer = request.viewer
-    return gate.get(Survey.objects.select_related("thread", "place"), viewer, "read", thread__number=number)
+    return gate.get_visible_or_404(
+        Survey.objects.select_related("thread", "place"), viewer, "read", thread__number=number
+    )
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def survey_list(request: Request) -> HttpResponse:
     """List the running surveys and the finished ones."""
     shown = Paginator(asking.surveys(request.viewer), ROWS).get_page(request.GET.get("page"))
-    return render(request, "surveys/list.html", {"page": shown, "today": local_day(timezone.now())})
+    return render(request, "surveys/list.html", {"page": shown, "today": to_local_date(timezone.now())})
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def survey(request: Request, number: str) -> HttpResponse:
     """Show how to answer a running survey, or its results once published."""
     one = _survey(request, number)
-    today = local_day(timezone.now())
+    today = to_local_date(timezone.now())
     context: dict[str, Any] = {
         "survey": one,
         "running": one.state == Survey.State.OPEN and one.opens_on <= today <= one.closes_on,
@@ -65,41 +67,41 @@ def survey(request: Request, number: str) -> HttpResponse:
     return render(request, "surveys/survey.html", context)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def notice(request: Request, number: str) -> HttpResponse:
     """Serve a survey's published results as a PDF poster."""
     one = _survey(request, number)
     if one.state != Survey.State.PUBLISHED:
         raise Http404
-    return results_pdf(request, one, today=local_day(timezone.now()))
+    return results_pdf(request, one, today=to_local_date(timezone.now()))
 
 
 def _refuse_guessing(request: Request, form: AnswerForm, *, coded: bool) -> bool:
-    address = limits.address_of(request)
+    address = limits.get_client_ip(request)
     now = timezone.now()
     if coded:
-        allowed = limits.hit(f"survey-code:{address}", limit=WRONG, window=timedelta(hours=1), now=now)
+        allowed = limits.consume_attempt(f"survey-code:{address}", limit=WRONG, window=timedelta(hours=1), now=now)
     else:
-        allowed = limits.hit(f"survey-open:{address}", limit=A_DAY, window=timedelta(days=1), now=now)
+        allowed = limits.consume_attempt(f"survey-open:{address}", limit=A_DAY, window=timedelta(days=1), now=now)
     if not allowed:
         form.add_error(None, _("从这里试得太多了。请过一会儿再来，或者打值班电话，我们替您填。"))
     return not allowed
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def answer(request: Request, number: str, *, coded: bool = True) -> HttpResponse:
     """Show or submit a questionnaire, with a paper's code or, where allowed, without and counted apart."""
     one = _survey(request, number)
     viewer = request.viewer
-    here = communities().filter(path__startswith=one.place_path)
+    here = list_communities().filter(path__startswith=one.place_path)
     questions = asking.worded(one)
     form = AnswerForm(request.POST or None, survey=one, questions=questions, coded=coded, communities=here)
     form.initial["community"] = viewer.home
     if form.is_valid() and not _refuse_guessing(request, form, coded=coded):
         data = form.cleaned_data
         # A form sent again is answered without a look at its code, so it takes back only its own try.
-        release = limits.give_back if idempotency.is_used(data["key"]) else limits.forget
-        with submit(form, "code" if coded else None):
+        release = limits.refund_attempt if idempotency.is_form_token_used(data["key"]) else limits.reset_rate_limit
+        with refusal_as_form_error(form, "code" if coded else None):
             kept = answers.answer(
                 number=number,
                 code=data.get("code", ""),
@@ -111,7 +113,7 @@ def answer(request: Request, number: str, *, coded: bool = True) -> HttpResponse
                 key=data["key"],
             )
             if coded:
-                release(f"survey-code:{limits.address_of(request)}")
+                release(f"survey-code:{limits.get_client_ip(request)}")
             messages.success(request, _("收到了，谢谢您。"), extra_tags=f"draft-survey-{number}")
             voice = asking.voice_of(kept)
             if voice:
@@ -119,4 +121,4 @@ def answer(request: Request, number: str, *, coded: bool = True) -> HttpResponse
                 return redirect("voice:said", number=voice)
             return redirect("surveys:survey", number=number)
     context = {"survey": one, "form": form, "coded": coded}
-    return render(request, "surveys/answer.html", context, status=status(request))
+    return render(request, "surveys/answer.html", context, status=get_form_status_code(request))

@@ -31,7 +31,7 @@ def _locks(vendor: str) -> list[str]:
 def lock() -> None:
     """Register the ledger's append-only guards, which every migration restores and `mulin verify` checks."""
     appendonly.register_custom_triggers(
-        appendonly.Locks(f"{PREFIX}_row", _locks, lambda vendor: unguard(vendor, PREFIX))
+        appendonly.CustomTriggers(f"{PREFIX}_row", _locks, lambda vendor: unguard(vendor, PREFIX))
     )
 
 

@@ -14,17 +14,17 @@ from mulin.apps.timebank.rules.sentences import spoken
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people import dealings
-from mulin.core.people.dealings import Dealing
+from mulin.core.people.dealings import HistoryItem
 from mulin.core.people.models import Person
 
 
-def _helps(person: Person, viewer: Viewer, most: int) -> Iterator[Dealing]:
+def _helps(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
     hers = Help.objects.filter(Q(helper=person) | Q(served=person))
-    rows = gate.visible(hers, viewer, "desk").select_related("helper", "served")
+    rows = gate.filter_visible(hers, viewer, "desk").select_related("helper", "served")
     for row in rows.order_by(Coalesce("began", "planned_from", "asked_at").desc(), "-pk")[:most]:
         gave = row.helper_id == person.pk
         other = row.served if gave else row.helper
-        yield Dealing(
+        yield HistoryItem(
             at=row.began or row.planned_from or row.asked_at,
             what=gettext_lazy("帮别人") if gave else gettext_lazy("请人帮忙"),
             text=" · ".join(

@@ -11,7 +11,7 @@ from mulin.apps.timebank.models import Help, Holder
 from mulin.apps.timebank.queries.served import LEAST, given
 from mulin.core.people import taking_part
 from mulin.core.records import figures
-from mulin.core.records.figures import Figure
+from mulin.core.records.figures import QuotableFigure
 
 
 def _hours(place: str, since: date, until: date) -> int | None:
@@ -25,4 +25,4 @@ def register() -> None:
     """Register the hours figure, and credited helpers as participants."""
     helped = Help.objects.filter(state=Help.State.CREDITED).values_list("helper", flat=True)
     taking_part.register("timebank", lambda span: helped.filter(**span.build_range_lookups("ended")))
-    figures.register(Figure("hours", _("邻里互相帮忙的小时"), _hours))
+    figures.register(QuotableFigure("hours", _("邻里互相帮忙的小时"), _hours))

@@ -13,7 +13,15 @@ from mulin.apps.timebank.actions import notices
 from mulin.apps.timebank.actions.helping import OPEN
 from mulin.apps.timebank.models import Help
 from mulin.core.people import availability, life_events
-from mulin.core.people.life_events import Departing, Merged, Part, Undoing, ends, rests, stays
+from mulin.core.people.life_events import (
+    DepartureContext,
+    DepartureUndoContext,
+    LifeEventHandlers,
+    OnMerge,
+    build_dormant_link,
+    build_ending_link,
+    build_unchanged_link,
+)
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 
@@ -25,7 +33,7 @@ def _find_ahead(now: datetime) -> QuerySet[Help]:
     return Help.objects.filter(Q(state__in=OPEN) | Q(state=State.PLANNED, planned_from__gt=now))
 
 
-def _remember_appointments(work: Departing) -> None:
+def _remember_appointments(work: DepartureContext) -> None:
     """Save the times of a departing helper's appointments, which are cleared when the requests are reopened."""
     hers = _find_ahead(work.now).filter(helper=work.person, state=State.PLANNED, requested=True, served__isnull=False)
     for row in hers.order_by("pk"):
@@ -33,7 +41,7 @@ def _remember_appointments(work: Departing) -> None:
         work.add_undo_note([row.pk, work.person.pk, row.insurance, times])
 
 
-def _restore_appointments(work: Undoing) -> None:
+def _restore_appointments(work: DepartureUndoContext) -> None:
     for key, helper, insurance, times in work.notes:
         row = Help.objects.select_for_update(of=("self",)).filter(pk=key, served__left_on=None).first()
         if row is None or row.helper_id == helper:
@@ -41,7 +49,7 @@ def _restore_appointments(work: Undoing) -> None:
         planned_at, begins, until = (datetime.fromisoformat(one) for one in times)
         if row.state == State.ASKED and begins > work.now:
             with suppress(Refusal):
-                availability.need_free([availability.Span(helper, begins, until)])
+                availability.require_helpers_available([availability.BusyPeriod(helper, begins, until)])
                 row.state, row.helper_id, row.insurance = State.PLANNED, helper, insurance
                 row.planned_at, row.planned_from, row.planned_until = planned_at, begins, until
                 row.save()
@@ -58,14 +66,20 @@ def _preview(person: Person, now: datetime) -> Iterator[str]:
 
 life_events.register(
     "timebank",
-    Part(
+    LifeEventHandlers(
         links=(
-            ends("timebank.Help.helper", "the other side is told, and a request waits for another helper", _find_ahead),
-            ends("timebank.Help.served", "her helper is told", _find_ahead),
-            rests("timebank.Holder.person", "the card cannot be used, and settling its hours is a task", Merged.ONE),
-            rests("timebank.Skill.person", "it is not offered"),
-            stays("timebank.Application.person", "a worker decides it; closing her card is withdrawn after a mistake"),
-            stays("timebank.Application.to", "it cannot be granted while she is gone"),
+            build_ending_link(
+                "timebank.Help.helper", "the other side is told, and a request waits for another helper", _find_ahead
+            ),
+            build_ending_link("timebank.Help.served", "her helper is told", _find_ahead),
+            build_dormant_link(
+                "timebank.Holder.person", "the card cannot be used, and settling its hours is a task", OnMerge.ONE
+            ),
+            build_dormant_link("timebank.Skill.person", "it is not offered"),
+            build_unchanged_link(
+                "timebank.Application.person", "a worker decides it; closing her card is withdrawn after a mistake"
+            ),
+            build_unchanged_link("timebank.Application.to", "it cannot be granted while she is gone"),
         ),
         end=_remember_appointments,
         undo=_restore_appointments,

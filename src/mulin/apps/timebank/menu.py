@@ -2,10 +2,15 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 
 register(
-    Entry(
-        "timebank:desk", pgettext_lazy("menu", "爱心储蓄卡"), Group.CARE, 30, verbs=("hours.keep",), tasks=("hours.",)
+    MenuEntry(
+        "timebank:desk",
+        pgettext_lazy("menu", "爱心储蓄卡"),
+        MenuGroup.CARE,
+        30,
+        verbs=("hours.keep",),
+        tasks=("hours.",),
     )
 )

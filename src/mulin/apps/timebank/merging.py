@@ -17,31 +17,31 @@ from mulin.apps.timebank.models import Account, Application, Help, Holder, Posti
 from mulin.apps.timebank.rules.people import known_as
 from mulin.apps.timebank.rules.sentences import spoken
 from mulin.core.people import merging
-from mulin.core.people.merging import Figure, Merging, Part
+from mulin.core.people.merging import MergeContext, MergeRules, RecordFigure
 from mulin.core.people.models import Person
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 from mulin.engines.ledger import Command
 
 JOIN = "join"
 
 
-def _settle(work: Merging) -> None:
+def _settle(work: MergeContext) -> None:
     both = (work.kept, work.other)
     helped = Help.objects.filter(helper__in=both, served__in=both).exclude(state=Help.State.DROPPED)
-    need(not helped.exists(), _("其中一份登记帮过另一份。自己帮自己不能记时间，这是两个人，或者帮忙记错了。"))
+    require(not helped.exists(), _("其中一份登记帮过另一份。自己帮自己不能记时间，这是两个人，或者帮忙记错了。"))
     given = Application.objects.filter(person__in=both, to__in=both, state=Application.State.ASKED)
-    need(not given.exists(), _("其中一份登记申请把时间转给另一份，还没有定。请先定下来，再并。"))
+    require(not given.exists(), _("其中一份登记申请把时间转给另一份，还没有定。请先定下来，再并。"))
     cards = _cards(work)
     if cards is None:
         return
     own, second = cards
-    need(not second.held_in and not second.held_out, _("其中一张爱心储蓄卡上还有一笔要再看一看。看完才能并。"))
-    need(not second.owed, _("其中一张爱心储蓄卡还欠着时间。请先还上或者免掉，再并。"))
+    require(not second.held_in and not second.held_out, _("其中一张爱心储蓄卡上还有一笔要再看一看。看完才能并。"))
+    require(not second.owed, _("其中一张爱心储蓄卡还欠着时间。请先还上或者免掉，再并。"))
     if second.posted:
         _post(work, second, own, second.posted)
 
 
-def _cards(work: Merging) -> tuple[Account, Account] | None:
+def _cards(work: MergeContext) -> tuple[Account, Account] | None:
     """Return the accounts of both merged records, or None unless both have one."""
     numbers = dict(Holder.objects.filter(person__in=(work.kept, work.other)).values_list("person", "account"))
     if len(numbers) != 2:
@@ -50,7 +50,7 @@ def _cards(work: Merging) -> tuple[Account, Account] | None:
     return rows[numbers[work.kept.pk]], rows[numbers[work.other.pk]]
 
 
-def _post(work: Merging, source: Account, target: Account, minutes: int) -> None:
+def _post(work: MergeContext, source: Account, target: Account, minutes: int) -> None:
     at, who = book.seconds(work.now), known_as(work.by) or book.SYSTEM
     # A closed card must be reopened before minutes can move to or from it.
     commands = [
@@ -62,7 +62,7 @@ def _post(work: Merging, source: Account, target: Account, minutes: int) -> None
     carry_out([*commands, move], now=work.now)
 
 
-def _apart(work: Merging) -> None:
+def _apart(work: MergeContext) -> None:
     """Return the minutes that a merge transferred to the other card, as far as they have not been spent."""
     cards = _cards(work)
     if cards is None:
@@ -76,12 +76,12 @@ def _apart(work: Merging) -> None:
         _post(work, own, second, minutes)
 
 
-def _figures(person: Person) -> Iterator[Figure]:
+def _figures(person: Person) -> Iterator[RecordFigure]:
     holder = Holder.objects.filter(person=person).first()
     if holder is not None:
         balance = Account.objects.filter(pk=holder.account).values_list("posted", flat=True).first() or 0
-        yield Figure(_("爱心储蓄卡里"), spoken(balance))
-    yield Figure(_("帮忙和请人帮忙"), Help.objects.filter(Q(helper=person) | Q(served=person)).count())
+        yield RecordFigure(_("爱心储蓄卡里"), spoken(balance))
+    yield RecordFigure(_("帮忙和请人帮忙"), Help.objects.filter(Q(helper=person) | Q(served=person)).count())
 
 
 def register() -> None:
@@ -94,4 +94,4 @@ def register() -> None:
         "timebank.Help.served",
     )
     names = ("timebank.Help.arranger", "timebank.Help.recorder", "timebank.Help.confirmer", "timebank.Help.approver")
-    merging.register("timebank", Part(moves=moves, names=names, settle=_settle, apart=_apart, figures=_figures))
+    merging.register("timebank", MergeRules(moves=moves, names=names, settle=_settle, apart=_apart, figures=_figures))

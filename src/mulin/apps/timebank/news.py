@@ -12,10 +12,10 @@ from django.db.models import Count, Sum
 from mulin.apps.timebank.models import Help, Service
 from mulin.apps.timebank.queries.sealed import sealed
 from mulin.core import news
-from mulin.core.news import HELP, Piece, Span, day, few, way
+from mulin.core.news import HELP, NewsPeriod, Story, choose_wording, format_chinese_count, format_chinese_date
 from mulin.core.people.models import Person, Purpose
-from mulin.core.people.queries import allows
-from mulin.core.records.days import local_day
+from mulin.core.people.queries import has_consented
+from mulin.core.records.days import to_local_date
 
 KINDS, NAMED = 4, 12
 
@@ -32,28 +32,28 @@ def spoken(minutes: int) -> str:
     return f"{hours}个半小时" if rest == 30 else f"{hours}小时" + (f"{rest}分钟" if rest else "")
 
 
-def pieces(span: Span) -> Iterator[Piece]:
+def pieces(span: NewsPeriod) -> Iterator[Story]:
     """Yield a newspaper story on the hours credited in a period and place."""
     rows = Help.objects.filter(state=Help.State.CREDITED, place_path__below=span.path)
     rows = rows.filter(decided_at__gt=span.since, decided_at__lte=span.until).order_by()
     sums = rows.aggregate(times=Count("pk"), minutes=Sum("minutes"), helpers=Count("helper", distinct=True))
     if not sums["times"]:
         return
-    today, total = day(local_day(span.until)), spoken(sums["minutes"])
+    today, total = format_chinese_date(to_local_date(span.until)), spoken(sums["minutes"])
     kinds = rows.values_list("service").annotate(n=Count("pk")).order_by("-n", "service")[:KINDS]
     most = "，".join(f"{Service(code).label}{n}次" for code, n in kinds)
     text = [
-        way(
+        choose_wording(
             f"{span.path}{today}",
-            f"从上一期到{today}，{few(sums['helpers'])}位邻居帮了别人{sums['times']}次，合起来{total}，都记进了爱心储蓄卡。",
-            f"爱心储蓄卡上，这一期多了{total}。那是{few(sums['helpers'])}位邻居出的力，一共{sums['times']}次，数到{today}。",
+            f"从上一期到{today}，{format_chinese_count(sums['helpers'])}位邻居帮了别人{sums['times']}次，合起来{total}，都记进了爱心储蓄卡。",
+            f"爱心储蓄卡上，这一期多了{total}。那是{format_chinese_count(sums['helpers'])}位邻居出的力，一共{sums['times']}次，数到{today}。",
         ),
         f"做得最多的是这几样：{most}。一小时就是一小时，谁的时间都一样长。存下的，哪天自己要人帮忙，就能用。",
         *_unmet(span),
         *_thanks(span),
         *_end(),
     ]
-    yield Piece(
+    yield Story(
         key=news.THANKS,
         section=HELP,
         title=f"邻居帮邻居，{sums['times']}次",
@@ -62,7 +62,7 @@ def pieces(span: Span) -> Iterator[Piece]:
     )
 
 
-def _unmet(span: Span) -> Iterator[str]:
+def _unmet(span: NewsPeriod) -> Iterator[str]:
     """Yield sentences on rejected help and on requests that nobody has taken up."""
     rows = Help.objects.filter(place_path__below=span.path)
     if refused := rows.filter(state=Help.State.REFUSED, decided_at__gt=span.since, decided_at__lte=span.until).count():
@@ -71,7 +71,7 @@ def _unmet(span: Span) -> Iterator[str]:
         yield f"还有{waiting}件请人帮忙的事，没有人接。"
 
 
-def _thanks(span: Span) -> Iterator[str]:
+def _thanks(span: NewsPeriod) -> Iterator[str]:
     """Yield a sentence thanking the helpers who agreed to be named, without amounts or ranking."""
     helps = Help.objects.filter(state=Help.State.CREDITED, place_path__below=span.path)
     helps = helps.filter(decided_at__gt=span.since, decided_at__lte=span.until)
@@ -81,7 +81,7 @@ def _thanks(span: Span) -> Iterator[str]:
     named = [
         person
         for person in agreed.distinct().order_by("name_key", "pk")
-        if allows(person, Purpose.NEWS, now=span.until)
+        if has_consented(person, Purpose.NEWS, now=span.until)
     ]
     if named:
         names = "、".join(person.name for person in named[:NAMED])
@@ -92,7 +92,7 @@ def _end() -> Iterator[str]:
     """Yield a sentence with the ledger's head, by which a reader who keeps the paper can detect a rewrite."""
     end = sealed()
     if end:
-        yield f"时间都记在一本账里，到{day(end.day)}有{end.rows}行，末尾是{end.head}。改了一行，末尾就不一样。"
+        yield f"时间都记在一本账里，到{format_chinese_date(end.day)}有{end.rows}行，末尾是{end.head}。改了一行，末尾就不一样。"
 
 
 def register() -> None:

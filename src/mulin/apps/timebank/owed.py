@@ -23,8 +23,8 @@ from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.records import calendar, owed
-from mulin.core.records.days import local_day, midnight
-from mulin.core.records.owed import Kind
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.records.owed import TaskType
 
 State = Help.State
 NOTICE = timedelta(days=30)
@@ -51,14 +51,16 @@ def _refs(viewer: Viewer) -> set[str]:
 
 
 def _to_record(viewer: Viewer, now: datetime) -> QuerySet[Help]:
-    rows = gate.visible(Help.objects.filter(objected_at=None), viewer, "desk")
+    rows = gate.filter_visible(Help.objects.filter(objected_at=None), viewer, "desk")
     return rows.filter(Q(state=State.PLANNED, planned_until__lt=now) | Q(state=State.GIVEN)).exclude(
         recorder__in=_refs(viewer)
     )
 
 
 def _to_approve(viewer: Viewer, _now: datetime) -> QuerySet[Help]:
-    rows = gate.visible(Help.objects.filter(state__in=[State.CONFIRMED, State.HELD], objected_at=None), viewer, "desk")
+    rows = gate.filter_visible(
+        Help.objects.filter(state__in=[State.CONFIRMED, State.HELD], objected_at=None), viewer, "desk"
+    )
     refs = _refs(viewer)
     # Whoever took part in an earlier step may not approve, so it is no task of theirs.
     return rows.exclude(Q(arranger__in=refs) | Q(recorder__in=refs) | Q(confirmer__in=refs) | Q(approver__in=refs))
@@ -66,7 +68,7 @@ def _to_approve(viewer: Viewer, _now: datetime) -> QuerySet[Help]:
 
 def _applications(viewer: Viewer, _now: datetime) -> QuerySet[Application]:
     rows = Application.objects.filter(state=Application.State.ASKED).exclude(entered_by__in=_refs(viewer))
-    return gate.visible(rows, viewer, "desk")
+    return gate.filter_visible(rows, viewer, "desk")
 
 
 def _clearings(viewer: Viewer, _now: datetime) -> QuerySet[Clearing]:
@@ -78,17 +80,17 @@ def _clearings(viewer: Viewer, _now: datetime) -> QuerySet[Clearing]:
 
 def _to_report(viewer: Viewer, now: datetime) -> QuerySet[Help]:
     """Return only the oldest unreported help as the task, because all are reported together."""
-    return Help.objects.filter(pk__in=helps.unreported(viewer, midnight(local_day(now))).values("pk")[:1])
+    return Help.objects.filter(pk__in=helps.unreported(viewer, start_of_day(to_local_date(now))).values("pk")[:1])
 
 
 def _rules_ending(_viewer: Viewer, now: datetime) -> QuerySet[RuleSet]:
     later = RuleSet.objects.filter(starts_on__gt=OuterRef("starts_on"))
-    return RuleSet.objects.filter(~Exists(later), ends_on__lte=local_day(now) + NOTICE)
+    return RuleSet.objects.filter(~Exists(later), ends_on__lte=to_local_date(now) + NOTICE)
 
 
 def register() -> None:
     owed.register(
-        Kind(
+        TaskType(
             "hours.objection",
             _("处理服务异议"),
             VERB,
@@ -100,7 +102,7 @@ def register() -> None:
             pile_url=_pile("desk", "?state=disputed"),
             by="arranger",
         ),
-        Kind(
+        TaskType(
             "hours.asked",
             _("安排志愿者"),
             VERB,
@@ -113,7 +115,7 @@ def register() -> None:
             pile_url=_pile("desk", "?state=asked"),
             by="arranger",
         ),
-        Kind(
+        TaskType(
             "hours.record",
             _("登记服务时长"),
             VERB,
@@ -126,7 +128,7 @@ def register() -> None:
             by="arranger",
             covers=("timebank.Help.planned_until",),
         ),
-        Kind(
+        TaskType(
             "hours.approve",
             _("审核服务时长"),
             VERB,
@@ -139,7 +141,7 @@ def register() -> None:
             pile_url=_pile("desk"),
             by="arranger",
         ),
-        Kind(
+        TaskType(
             "hours.application",
             _("审核用卡申请"),
             VERB,
@@ -152,7 +154,7 @@ def register() -> None:
             pile_url=_pile("applications"),
             by="entered_by",
         ),
-        Kind(
+        TaskType(
             "hours.close",
             _("注销储蓄卡"),
             VERB,
@@ -164,7 +166,7 @@ def register() -> None:
             url=lambda key: reverse("timebank:use_desk", args=[UUID(key), "close"]),
             pile_url=_pile("find", "?view=to_close"),
         ),
-        Kind(
+        TaskType(
             "hours.clearing",
             _("核对结算单"),
             VERB,
@@ -176,7 +178,7 @@ def register() -> None:
             url=_page("clearing"),
             by="drawn_by",
         ),
-        Kind(
+        TaskType(
             "hours.report",
             _("录入全国志愿服务信息系统"),
             VERB,
@@ -187,7 +189,7 @@ def register() -> None:
             key="uuid",
             url=_list("report"),
         ),
-        Kind(
+        TaskType(
             "hours.rules",
             _("续订时长规则"),
             calendar.VERB,

@@ -15,10 +15,10 @@ from mulin.apps.timebank.models import Help, Holder, Proof
 from mulin.apps.timebank.queries.statement import statement_of
 from mulin.apps.timebank.rules.sentences import spoken
 from mulin.core.exports import Disclosure
-from mulin.core.language import in_english
-from mulin.core.pdf_response import as_pdf
-from mulin.core.places.queries import community_of, duty_phone, street
-from mulin.core.records.days import local_day
+from mulin.core.language import is_english_active
+from mulin.core.pdf_response import render_pdf_response
+from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
+from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 
 LAST = 12  # lines on her sheet; the whole copy has all
@@ -26,36 +26,42 @@ LAST = 12  # lines on her sheet; the whole copy has all
 
 def frame(path: str) -> dict[str, Any]:
     """Return a printout's community name, duty phone and language for a place path."""
-    home, whole = community_of(path), street()
+    home, whole = find_community_of_path(path), find_subdistrict()
     place = home or whole
-    return {"community": place.title if place else _("睦邻"), "phone": duty_phone(home, whole), "english": in_english()}
+    return {
+        "community": place.title if place else _("睦邻"),
+        "phone": choose_duty_phone(home, whole),
+        "english": is_english_active(),
+    }
 
 
 def short(at: datetime) -> str:
     """Format the local date of a datetime for print."""
-    return day_text(local_day(at))
+    return day_text(to_local_date(at))
 
 
 def day_text(day: date) -> str:
     """Format a date for print, as 2026年12月3日 or, in English, 3/12/2026."""
-    return f"{day.day}/{day.month}/{day.year}" if in_english() else f"{day.year}年{day.month}月{day.day}日"
+    return f"{day.day}/{day.month}/{day.year}" if is_english_active() else f"{day.year}年{day.month}月{day.day}日"
 
 
 def card(request: HttpRequest, holder: Holder) -> HttpResponse:
     """Render a time-bank card with its number and QR code; it needs no phone and tells a finder only the name."""
-    home, whole = community_of(holder.place_path), street()
+    home, whole = find_community_of_path(holder.place_path), find_subdistrict()
     place = home or whole
     piece = typeset.Card(
         name=holder.person.name,
         community=place.title if place else _("睦邻"),
         token=request.build_absolute_uri(reverse("timebank:card_door", args=[holder.number])),
         number=str(holder.number),
-        phone=duty_phone(home, whole),
+        phone=choose_duty_phone(home, whole),
         title=_("爱心储蓄卡"),
-        english=in_english(),
+        english=is_english_active(),
     )
     discloses = Disclosure([holder.person.uuid], "name", gettext_noop("打印爱心储蓄卡"))
-    return as_pdf("card", piece, file=f"card-{holder.number}", place_path=holder.place_path, discloses=discloses)
+    return render_pdf_response(
+        "card", piece, file=f"card-{holder.number}", place_path=holder.place_path, discloses=discloses
+    )
 
 
 def statement(holder: Holder, *, now: datetime) -> HttpResponse:
@@ -72,9 +78,11 @@ def statement(holder: Holder, *, now: datetime) -> HttpResponse:
     if lines:
         parts += [typeset.Heading(_("最近的几笔")), typeset.Steps(lines)]
     parts.append(typeset.Paragraph(_("哪一笔不对，打电话告诉我们，当天替您查。")))
-    piece = typeset.LargePrint(title=_("爱心储蓄卡"), blocks=parts, printed=local_day(now), **frame(holder.place_path))
+    piece = typeset.LargePrint(
+        title=_("爱心储蓄卡"), blocks=parts, printed=to_local_date(now), **frame(holder.place_path)
+    )
     discloses = Disclosure([holder.person.uuid], "hours", gettext_noop("打印给本人"))
-    return as_pdf(
+    return render_pdf_response(
         "large_print", piece, file=f"hours-{holder.number}", place_path=holder.place_path, discloses=discloses
     )
 
@@ -111,7 +119,7 @@ def slip(request: HttpRequest, row: Help) -> HttpResponse:
         **frame(row.place_path),
     )
     discloses = Disclosure([one.uuid for one in (row.helper, row.served) if one], "name", gettext_noop("打印帮忙条"))
-    return as_pdf("form", piece, file=f"slip-{row.uuid}", place_path=row.place_path, discloses=discloses)
+    return render_pdf_response("form", piece, file=f"slip-{row.uuid}", place_path=row.place_path, discloses=discloses)
 
 
 def proof(request: HttpRequest, row: Proof) -> HttpResponse:
@@ -129,11 +137,13 @@ def proof(request: HttpRequest, row: Proof) -> HttpResponse:
         title=_("志愿服务时长证明"),
         standing=_("由爱心储蓄卡的账本算出，每一次都事先约好、对方确认、另有人批准。"),
         blocks=[typeset.Facts(facts, large=True), typeset.Signing([_("开证明的单位盖章"), _("日期")])],
-        day=local_day(row.issued_at),
+        day=to_local_date(row.issued_at),
         proof=_("真不真，扫码或者在网页上输编号，和现在的账本对一对。"),
         link=request.build_absolute_uri(f"{reverse('timebank:proof')}?number={row.number}"),
         scan=_("扫一扫，对一对"),
         **frame(row.place_path),
     )
     discloses = Disclosure([row.person.uuid], "hours", gettext_noop("打印证明"))
-    return as_pdf("record", piece, file=f"hours-{row.number}", place_path=row.place_path, discloses=discloses)
+    return render_pdf_response(
+        "record", piece, file=f"hours-{row.number}", place_path=row.place_path, discloses=discloses
+    )

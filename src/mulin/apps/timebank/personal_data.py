@@ -17,7 +17,7 @@ from mulin.core.gate import Viewer
 from mulin.core.notifications import personal
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 
 State = Help.State
 STAYS = gettext_lazy("账本只有账号、没有姓名；改了一笔，大家的账就对不上")
@@ -28,41 +28,47 @@ def _helps(person: Person) -> QuerySet[Help]:
     return Help.objects.filter(Q(helper=person) | Q(served=person))
 
 
-def _lines(person: Person) -> Iterator[Row]:
+def _lines(person: Person) -> Iterator[PersonalDataRow]:
     holder = Holder.objects.filter(person=person).first()
     if holder is not None:
-        yield Row(holder.opened_at, _("爱心储蓄卡"), str(holder.number), holder.place_path)
+        yield PersonalDataRow(holder.opened_at, _("爱心储蓄卡"), str(holder.number), holder.place_path)
         for lost in holder.lost.order_by("pk"):
-            yield Row(lost.reported_at, _("挂失的卡"), str(lost.number), holder.place_path)
+            yield PersonalDataRow(lost.reported_at, _("挂失的卡"), str(lost.number), holder.place_path)
         for line in statement_of(holder.account).lines:
-            yield Row(line.at, _("账本"), f"{line.what} {spoken(line.minutes)}", str(holder.account), str(STAYS))
+            yield PersonalDataRow(
+                line.at, _("账本"), f"{line.what} {spoken(line.minutes)}", str(holder.account), str(STAYS)
+            )
     for proof in Proof.objects.filter(person=person, thread=None).order_by("pk"):
-        yield Row(proof.issued_at, _("时长证明"), f"{proof.number} {spoken(proof.minutes)}", proof.place_path)
+        yield PersonalDataRow(
+            proof.issued_at, _("时长证明"), f"{proof.number} {spoken(proof.minutes)}", proof.place_path
+        )
     for signed in Signature.objects.filter(signer__person=person).select_related("clearing", "place").order_by("pk"):
-        yield Row(signed.clearing.drawn_at, _("社区之间的结算单"), signed.objection or _("签了"), signed.place.path)
+        yield PersonalDataRow(
+            signed.clearing.drawn_at, _("社区之间的结算单"), signed.objection or _("签了"), signed.place.path
+        )
     for asked in Application.objects.filter(person=person).order_by("pk"):
         text = f"{asked.get_kind_display()} {spoken(asked.minutes)} {asked.get_state_display()} {asked.words}".strip()
-        yield Row(asked.asked_at, _("卡上的申请"), text, asked.place_path)
+        yield PersonalDataRow(asked.asked_at, _("卡上的申请"), text, asked.place_path)
     for skill in Skill.objects.filter(person=person).order_by("pk"):
-        yield Row(skill.agreed_at, _("邻居的本事"), f"{skill.called} {skill.words}", person.place_path)
+        yield PersonalDataRow(skill.agreed_at, _("邻居的本事"), f"{skill.called} {skill.words}", person.place_path)
     for row in _helps(person).order_by("pk"):
         side = _("帮别人") if row.helper_id == person.pk else _("请人帮忙")
         hers = row.insurance if row.helper_id == person.pk else row.objection_words
         text = " ".join(filter(None, (row.get_service_display(), row.stands, row.words, hers, row.answer)))
-        yield Row(row.asked_at, side, text, row.place_path)
+        yield PersonalDataRow(row.asked_at, side, text, row.place_path)
 
 
-def _fates(person: Person) -> Iterator[Fate]:
+def _fates(person: Person) -> Iterator[ErasureOutcome]:
     accounts = Holder.objects.filter(person=person)
-    yield Fate(accounts)
-    yield Fate(accounts, str(STAYS))
-    yield Fate(_helps(person))
-    yield Fate(Skill.objects.filter(person=person))
-    yield Fate(Application.objects.filter(person=person))
-    yield Fate(Proof.objects.filter(person=person, thread=None))
+    yield ErasureOutcome(accounts)
+    yield ErasureOutcome(accounts, str(STAYS))
+    yield ErasureOutcome(_helps(person))
+    yield ErasureOutcome(Skill.objects.filter(person=person))
+    yield ErasureOutcome(Application.objects.filter(person=person))
+    yield ErasureOutcome(Proof.objects.filter(person=person, thread=None))
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> Done:
+def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     """Unlink a person from the ledger account, cancel help in progress, and remove the person from past help."""
     holder = Holder.objects.filter(person=person).first()
     kept = len(statement_of(holder.account).lines) if holder else 0
@@ -71,7 +77,7 @@ def _forget(person: Person, by: Viewer, now: datetime) -> Done:
     gone += Application.objects.filter(person=person).delete()[0]
     gone += Skill.objects.filter(person=person).delete()[0]
     Signature.objects.filter(signer__person=person).update(signer=None)
-    personal.forget([notices.about(row) for row in helps])  # the other side was told her name
+    personal.delete_notifications_about([notices.about(row) for row in helps])  # the other side was told her name
     for row in helps.filter(state=State.PLANNED):
         hers = "helper" if row.helper_id == person.pk else "served"
         # Remove the erased side first, so that the notices of the cancellation neither reach nor name that
@@ -85,7 +91,7 @@ def _forget(person: Person, by: Viewer, now: datetime) -> Done:
     helps.filter(served=person).update(served=None)
     if holder is not None:
         holder.delete()
-    return Done(gone, ((kept, str(STAYS)),) if kept else ())
+    return ErasureResult(gone, ((kept, str(STAYS)),) if kept else ())
 
 
 def register() -> None:

@@ -63,4 +63,4 @@ def register() -> None:
     gate.register(Skill, SkillPolicy())
     gate.register(Application, OwnPolicy())
     gate.register(Holder, OwnPolicy())
-    gate.register(Signature, gate.Holders(VERB, "place__path"))
+    gate.register(Signature, gate.PermissionPolicy(VERB, "place__path"))

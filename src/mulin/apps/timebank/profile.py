@@ -13,9 +13,9 @@ from mulin.core.people.models import Person
 from mulin.core.workbench import Link
 
 
-def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.Profile:
+def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
     link = Link(_("爱心储蓄卡"), reverse("timebank:account", args=[person.uuid]), "piggy-bank", _("服务"))
-    return profile.Profile(links=[link] if viewer.can("hours.keep", person.place_path) else [])
+    return profile.ProfileSection(links=[link] if viewer.can("hours.keep", person.place_path) else [])
 
 
 def register() -> None:

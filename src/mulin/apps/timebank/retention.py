@@ -10,14 +10,14 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.timebank.models import Application, Help
 from mulin.core.records import retention
-from mulin.core.records.retention import Kept, before
+from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
 HALF_A_YEAR = 184
 
 
 def _due(now: datetime, days: int) -> QuerySet[Help]:
     return (
-        Help.objects.filter(decided_at__lt=before(now, days), objected_at=None)
+        Help.objects.filter(decided_at__lt=compute_retention_cutoff(now, days), objected_at=None)
         .exclude(words="", objection_words="")
         .order_by("pk")
     )
@@ -28,7 +28,7 @@ def _empty(rows: Sequence[Help], now: datetime) -> int:  # noqa: ARG001 - as eve
 
 
 def _applications(now: datetime, days: int) -> QuerySet[Application]:
-    return Application.objects.filter(decided_at__lt=before(now, days)).order_by("pk")
+    return Application.objects.filter(decided_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
 def _remove(rows: Sequence[Application], now: datetime) -> int:  # noqa: ARG001
@@ -37,6 +37,6 @@ def _remove(rows: Sequence[Application], now: datetime) -> int:  # noqa: ARG001
 
 def register() -> None:
     source = _("帮完了就用不着（个人信息保护法第十九条），天数是本地定的")
-    retention.register(Kept("timebank.words", _("请人帮忙时写的话"), HALF_A_YEAR, source, _due, _empty))
+    retention.register(RetentionCategory("timebank.words", _("请人帮忙时写的话"), HALF_A_YEAR, source, _due, _empty))
     title = _("卡上的申请（请公益时间池帮忙、转给亲属等）")
-    retention.register(Kept("timebank.applications", title, HALF_A_YEAR, source, _applications, _remove))
+    retention.register(RetentionCategory("timebank.applications", title, HALF_A_YEAR, source, _applications, _remove))

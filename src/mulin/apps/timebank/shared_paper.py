@@ -17,17 +17,17 @@ from mulin.apps.timebank.queries.sealed import sealed
 from mulin.apps.timebank.rules.sentences import spoken
 from mulin.core.exports import NOBODY, Disclosure
 from mulin.core.groups.models import Group
-from mulin.core.pdf_response import as_pdf
+from mulin.core.pdf_response import render_pdf_response
 from mulin.core.people.models import Person
-from mulin.core.places.queries import communities, street
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import find_subdistrict, list_communities
+from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 
 WRITE_MM, LINES = 12, 16  # a row one can write in, and how many fit on the page
 
 
 def _street() -> str:
-    place = street()
+    place = find_subdistrict()
     return place.path if place else ""
 
 
@@ -70,7 +70,7 @@ def year(request: HttpRequest, number: int, *, today: date) -> HttpResponse:
         day_code=end.code if end else "",
         **frame(_street()),
     )
-    return as_pdf("poster", piece, file=f"hours-{number}", discloses=NOBODY)
+    return render_pdf_response("poster", piece, file=f"hours-{number}", discloses=NOBODY)
 
 
 def team(row: Group, people: Sequence[Person], *, today: date) -> HttpResponse:
@@ -91,12 +91,12 @@ def team(row: Group, people: Sequence[Person], *, today: date) -> HttpResponse:
         **frame(row.place.path),
     )
     discloses = Disclosure([person.uuid for person in people], "name", gettext_noop("打印义工队的登记表"))
-    return as_pdf("list", piece, file="team", place_path=row.place.path, discloses=discloses)
+    return render_pdf_response("list", piece, file="team", place_path=row.place.path, discloses=discloses)
 
 
 def clearing(row: Clearing) -> HttpResponse:
     """Render a settlement of who owes whom, for the communities to sign before it is posted."""
-    titles = {place.path: place.title for place in communities()}
+    titles = {place.path: place.title for place in list_communities()}
     lines = between.named(row, titles)
     columns = [typeset.Column(_("哪个社区"), 4), typeset.Column(_("还给哪个社区"), 4), typeset.Column(_("时间"), 3)]
     agreed = _("已经结清，记进了账本。") if row.agreed_at else _("还没有结清：两边核对签字以后，由另一位同事记进账本。")
@@ -113,8 +113,8 @@ def clearing(row: Clearing) -> HttpResponse:
             *([typeset.Facts(signed)] if signed else []),
             typeset.Signing([titles.get(path, path) for path in sorted(between.lines_of(row))]),
         ],
-        day=local_day(row.drawn_at),
+        day=to_local_date(row.drawn_at),
         proof=_("由账本里批准过的帮忙算出，到 %(day)s 为止。") % {"day": short(row.drawn_at)},
         **frame(_street()),
     )
-    return as_pdf("record", piece, file="between", discloses=NOBODY)
+    return render_pdf_response("record", piece, file="between", discloses=NOBODY)

@@ -9,8 +9,8 @@ from django.db.models import QuerySet
 from mulin.apps.timebank.models import Account, Application, Help, Holder
 from mulin.apps.timebank.queries import served
 from mulin.core.groups.models import Group
-from mulin.core.places.queries import community_title
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import get_community_title
+from mulin.core.records.days import to_local_date
 
 STATUS = {"open": "在用", "frozen": "暂停了", "closed": "注销了"}
 
@@ -21,9 +21,9 @@ def card_table(rows: QuerySet[Holder]) -> Iterator[tuple[object, ...]]:
     found = list(rows.select_related("person"))
     saved = {row.pk: row for row in Account.objects.filter(pk__in=rows.values("account"))}
     for row in found:
-        account, opened = saved[row.account], local_day(row.opened_at)
+        account, opened = saved[row.account], to_local_date(row.opened_at)
         state = STATUS.get(account.status, account.status)
-        yield str(row.number), row.person.name, community_title(row.place_path), account.posted, state, opened
+        yield str(row.number), row.person.name, get_community_title(row.place_path), account.posted, state, opened
 
 
 def help_table(rows: QuerySet[Help]) -> Iterator[tuple[object, ...]]:
@@ -32,7 +32,7 @@ def help_table(rows: QuerySet[Help]) -> Iterator[tuple[object, ...]]:
     for row in rows.iterator(chunk_size=500):
         times = row.planned_from, row.began, row.ended
         who = row.helper.name if row.helper else "", row.served.name if row.served else ""
-        what = row.get_service_display(), community_title(row.place_path)
+        what = row.get_service_display(), get_community_title(row.place_path)
         yield *who, *what, *times, row.minutes or "", row.stands
 
 
@@ -42,7 +42,7 @@ def report_table(rows: QuerySet[Help]) -> Iterator[tuple[object, ...]]:
     for row in rows.iterator(chunk_size=500):
         what = row.helper.name if row.helper else "", row.get_service_display(), row.began, row.ended
         minutes = row.minutes if row.state == Help.State.CREDITED else 0
-        yield *what, minutes, row.reported or "", community_title(row.place_path), row.insurance
+        yield *what, minutes, row.reported or "", get_community_title(row.place_path), row.insurance
 
 
 def team_table(rows: QuerySet[Group], year: int) -> Iterator[tuple[object, ...]]:
@@ -56,6 +56,12 @@ def application_table(rows: QuerySet[Application]) -> Iterator[tuple[object, ...
     """Yield a header and one row per card application, with its decision."""
     yield "姓名", "社区", "申请什么", "几分钟", "怎么说的", "哪天申请的", "到哪一步", "哪天定的", "为什么不同意"
     for row in rows.iterator(chunk_size=500):
-        asked = row.person.name, community_title(row.place_path), row.get_kind_display(), row.minutes or "", row.words
-        decided = local_day(row.decided_at) if row.decided_at else ""
-        yield *asked, local_day(row.asked_at), row.get_state_display(), decided, row.why
+        asked = (
+            row.person.name,
+            get_community_title(row.place_path),
+            row.get_kind_display(),
+            row.minutes or "",
+            row.words,
+        )
+        decided = to_local_date(row.decided_at) if row.decided_at else ""
+        yield *asked, to_local_date(row.asked_at), row.get_state_display(), decided, row.why

@@ -11,12 +11,12 @@ from mulin.apps.voice.actions.projection import differences
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules import matter as rules
 from mulin.core.records import checks
-from mulin.core.records.checks import Finding, compared
+from mulin.core.records.checks import Finding, report_thread_differences
 from mulin.core.records.models import Entry
-from mulin.core.records.writing import Line, told
+from mulin.core.records.writing import EntryData, group_entries_by_thread
 
 
-def _wrong(matter: Matter, lines: list[Line]) -> Iterator[str]:
+def _wrong(matter: Matter, lines: list[EntryData]) -> Iterator[str]:
     state = rules.fold(lines)
     if state is None:
         yield "事项在台账里没有立项的条目"
@@ -29,8 +29,8 @@ def _matters() -> Iterator[int | Finding]:
     """Recompute every matter from its entries and compare it with the stored rows."""
     every = Matter.objects.prefetch_related("holder", "rounds__unit", "commitments", marking.LINKS)
     matters = {matter.thread_id: matter for matter in every.iterator(2000)}
-    for thread, lines in told(Entry.objects.filter(thread__matter__isnull=False)):
-        yield from compared(matters[thread].thread.number, _wrong(matters[thread], lines))
+    for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__matter__isnull=False)):
+        yield from report_thread_differences(matters[thread].thread.number, _wrong(matters[thread], lines))
 
 
 def _voices() -> Iterator[int | Finding]:

@@ -13,15 +13,15 @@ from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries.step import get_status
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.people import dealings
-from mulin.core.people.dealings import Dealing
+from mulin.core.people.dealings import HistoryItem
 from mulin.core.people.models import Person
 
 
 def _promised(matter: Matter) -> Iterator[str]:
     for row in matter.commitments.all():
-        said = {"unit": row.owner.title, "what": row.what, "day": short_day(row.due_on)}
+        said = {"unit": row.owner.title, "what": row.what, "day": format_short_date(row.due_on)}
         yield _("%(unit)s承诺 %(day)s 前：%(what)s") % said
 
 
@@ -34,9 +34,9 @@ def _stands(voice: Voice) -> str:
     return _("；").join([matter.title, str(get_status(matter.phase, matter.outcome).label), *_promised(matter)])
 
 
-def _said(person: Person, viewer: Viewer, most: int) -> Iterator[Dealing]:
+def _said(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
     open_ones = Commitment.objects.filter(delivered_at=None, dropped_at=None).select_related("owner").order_by("due_on")
-    rows = gate.visible(Voice.objects.filter(Q(speaker=person) | Q(spoken_by=person)), viewer, "list").exclude(
+    rows = gate.filter_visible(Voice.objects.filter(Q(speaker=person) | Q(spoken_by=person)), viewer, "list").exclude(
         state=Voice.State.MISTAKE
     )
     rows = rows.annotate(link=FilteredRelation("links", condition=Q(links__undone_at=None)))
@@ -47,7 +47,7 @@ def _said(person: Person, viewer: Viewer, most: int) -> Iterator[Dealing]:
     for voice in said:
         number = voice.thread.number
         records = voice.state not in Voice.GONE and viewer.can("voice.record", voice.place_path)
-        yield Dealing(
+        yield HistoryItem(
             at=voice.heard_at,
             what=gettext_lazy("反映诉求") if voice.speaker_id == person.pk else gettext_lazy("代他人反映"),
             text=voice.words.text or _("原话已经按本人要求删掉了。"),

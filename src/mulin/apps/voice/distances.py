@@ -13,53 +13,60 @@ from mulin.apps.voice.queries.rates import JUDGED
 from mulin.apps.voice.rules.state import Result
 from mulin.core.people import taking_part
 from mulin.core.records import definitions
-from mulin.core.records.definitions import THINGS, Case, Definition, Door, Shape, Span
+from mulin.core.records.definitions import (
+    THINGS,
+    Aggregation,
+    IndicatorDefinition,
+    IndicatorLink,
+    MonthRange,
+    Observation,
+)
 
 WHICH = ("place_path", "matter__thread__number", "number")
-WAITING = (Door(_("看还在等的事"), "voice:matters", query="state=running&place={path}"),)
+WAITING = (IndicatorLink(_("看还在等的事"), "voice:matters", query="state=running&place={path}"),)
 
 
-def _rounds(span: Span, column: str) -> QuerySet[Round]:
+def _rounds(span: MonthRange, column: str) -> QuerySet[Round]:
     months = [day.year * 100 + day.month for day in (span.first, span.last)]
     rows = Round.objects.filter(**{f"{column}__range": months}, place_path__startswith=span.path)
     return rows.exclude(result=Result.MERGED).order_by(f"-{column}", "-pk")
 
 
-def _answered(span: Span) -> Iterator[Case]:
+def _answered(span: MonthRange) -> Iterator[Observation]:
     for path, number, turn, at, due in _rounds(span, "due_month").values_list(*WHICH, "answered_at", "answer_due"):
-        yield Case(path, int(bool(at and due and at < due)), silent=at is None, number=number, again=turn > 1)
+        yield Observation(path, int(bool(at and due and at < due)), silent=at is None, number=number, again=turn > 1)
 
 
-def _solved(span: Span) -> Iterator[Case]:
+def _solved(span: MonthRange) -> Iterator[Observation]:
     ways = (Evaluation.How.PHONE, Evaluation.How.COUNTER, Evaluation.How.PAPER, Evaluation.How.MEETING)
     written = Evaluation.objects.filter(matter=OuterRef("matter"), round=OuterRef("number"), how__in=ways)
     rows = _rounds(span, "end_month").filter(result__in=[*JUDGED, Result.UNJUDGED]).annotate(noted=Exists(written))
     for path, number, turn, result, noted in rows.values_list(*WHICH, "result", "noted"):
         silent = result == Result.UNJUDGED
         good = None if silent else int(result == Result.SOLVED)
-        yield Case(path, good, silent=silent, noted=noted, number=number, again=turn > 1)
+        yield Observation(path, good, silent=silent, noted=noted, number=number, again=turn > 1)
 
 
-def _heard(span: Span) -> QuerySet[Voice]:
+def _heard(span: MonthRange) -> QuerySet[Voice]:
     return Voice.objects.filter(**span.build_range_lookups("heard_at")).exclude(state=Voice.State.MISTAKE)
 
 
-def _closed_at_once(span: Span) -> Iterator[Case]:
+def _closed_at_once(span: MonthRange) -> Iterator[Observation]:
     for path, state in _heard(span).values_list("place_path", "state"):
-        yield Case(path, int(state in {Voice.State.ANSWERED, Voice.State.REFERRED, Voice.State.WITHDRAWN}))
+        yield Observation(path, int(state in {Voice.State.ANSWERED, Voice.State.REFERRED, Voice.State.WITHDRAWN}))
 
 
-def _left_waiting(span: Span) -> Iterator[Case]:
+def _left_waiting(span: MonthRange) -> Iterator[Observation]:
     rows = Voice.objects.filter(recorded_at__gte=span.start - HEARING, recorded_at__lt=span.end - HEARING)
     for path, state in rows.exclude(state=Voice.State.MISTAKE).values_list("place_path", "state"):
-        yield Case(path, int(state == Voice.State.WAITING))
+        yield Observation(path, int(state == Voice.State.WAITING))
 
 
 def register() -> None:
     """Register the voice indicators, and count speakers as participating residents."""
     taking_part.register("voice", lambda span: _heard(span).values_list("speaker", flat=True))
     definitions.register(
-        Definition(
+        IndicatorDefinition(
             key="answered",
             heading="voice",
             lead=True,
@@ -70,12 +77,12 @@ def register() -> None:
             nobody=_("没有人反映过要答复的事。"),
             how=_("一件事算在它该答复的那个月；没解决、重新来过的，再算一次。期限按事情的类别定，只数工作日。"),
             count=_answered,
-            shape=Shape.SUMMED,
+            shape=Aggregation.SUMMED,
             chance=True,
             rows="threads",
             doors=WAITING,
         ),
-        Definition(
+        IndicatorDefinition(
             key="solved",
             heading="voice",
             title=_("反映人说解决了的事"),
@@ -86,12 +93,12 @@ def register() -> None:
             how=_("只有反映人能说解决了，办事的单位不能。只作了解释的、后来又坏了的，都算没有解决。"),
             count=_solved,
             caveat=True,
-            shape=Shape.SUMMED,
+            shape=Aggregation.SUMMED,
             chance=True,
             rows="threads",
             doors=WAITING,
         ),
-        Definition(
+        IndicatorDefinition(
             key="closed-at-once",
             heading="voice",
             title=_("没有立成事项的话"),
@@ -101,11 +108,11 @@ def register() -> None:
             how=_("这些话没有期限，也没有人评。把难办的都当场打发掉，答复和解决的数会好看，这个数就会变大。"),
             count=_closed_at_once,
             caveat=True,
-            shape=Shape.SUMMED,
+            shape=Aggregation.SUMMED,
             chance=True,
             doors=WAITING,
         ),
-        Definition(
+        IndicatorDefinition(
             key="left-waiting",
             heading="voice",
             title=_("搁着没有人理的话"),
@@ -116,7 +123,7 @@ def register() -> None:
             count=_left_waiting,
             recounted=False,
             caveat=True,
-            shape=Shape.SUMMED,
+            shape=Aggregation.SUMMED,
             chance=True,
             doors=WAITING,
         ),

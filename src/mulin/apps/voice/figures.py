@@ -13,13 +13,13 @@ from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.rules.state import Result
 from mulin.core.records import figures
-from mulin.core.records.days import end_of, midnight
-from mulin.core.records.figures import Figure
+from mulin.core.records.days import end_of_day, start_of_day
+from mulin.core.records.figures import QuotableFigure
 from mulin.core.records.models import Entry, Thread
 
 
 def _during(column: str, since: date, until: date) -> Q:
-    return Q(**{f"{column}__gte": midnight(since), f"{column}__lt": end_of(until)})
+    return Q(**{f"{column}__gte": start_of_day(since), f"{column}__lt": end_of_day(until)})
 
 
 def _of(rows: QuerySet[Any], column: str, at: str) -> Callable[[str, date, date], int]:
@@ -42,15 +42,19 @@ def _solved(place: str, since: date, until: date) -> QuerySet[Thread]:
 
 def register() -> None:
     heard, delivered = Voice.objects.exclude(state__in=Voice.GONE), Commitment.objects.all()
-    reopened = Figure(
+    reopened = QuotableFigure(
         "reopened",
         _("没有解决、重新来过的次数"),
         _of(Entry.objects.filter(thread__kind="matter", verb="reopened"), "at", "thread__place_path"),
     )
     for figure in (
-        Figure("heard", _("听到的民声"), _of(heard, "heard_at", "place_path")),
-        Figure("opened", _("新立的事项"), lambda *asked: _opened(*asked).count(), _opened),
-        Figure("delivered", _("办完的承诺"), _of(delivered, "delivered_at", "matter__place_path"), against=reopened),
-        Figure("solved", _("反映人说解决了的事"), lambda *asked: _solved(*asked).count(), _solved, against=reopened),
+        QuotableFigure("heard", _("听到的民声"), _of(heard, "heard_at", "place_path")),
+        QuotableFigure("opened", _("新立的事项"), lambda *asked: _opened(*asked).count(), _opened),
+        QuotableFigure(
+            "delivered", _("办完的承诺"), _of(delivered, "delivered_at", "matter__place_path"), against=reopened
+        ),
+        QuotableFigure(
+            "solved", _("反映人说解决了的事"), lambda *asked: _solved(*asked).count(), _solved, against=reopened
+        ),
     ):
         figures.register(figure)

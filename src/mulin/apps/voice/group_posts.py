@@ -13,7 +13,7 @@ from mulin.apps.voice.queries.step import step
 from mulin.apps.voice.rules.matter import LIVE, Outcome, Phase
 from mulin.core import group_posts
 from mulin.core.group_posts import GroupPost, shorten_text
-from mulin.core.language import deadline
+from mulin.core.language import format_deadline
 from mulin.core.records.models import Thread
 
 
@@ -29,7 +29,7 @@ def build_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
     elif matter.holder:
         facts.append((_("谁来办"), matter.holder.title))
     if matter.phase in LIVE and matter.due_at:
-        facts.append((_("已过期限") if matter.due_at <= now else _("期限"), deadline(matter.due_at)))
+        facts.append((_("已过期限") if matter.due_at <= now else _("期限"), format_deadline(matter.due_at)))
     yield GroupPost(
         kind=_("反映人说解决了") if matter.outcome == Outcome.SOLVED else _("办理进展"),
         title=matter.title,
@@ -42,7 +42,7 @@ def build_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
 def _build_receipt(voice: Voice) -> GroupPost:
     facts = [(_("编号"), voice.thread.number)]
     if voice.state == Voice.State.WAITING:
-        facts.append((_("最迟什么时候有人来办"), deadline(voice.due_at)))
+        facts.append((_("最迟什么时候有人来办"), format_deadline(voice.due_at)))
     else:
         facts.append((_("到哪一步了"), str(voice.get_state_display())))
     if voice.thread.continues_in:

@@ -11,7 +11,7 @@ from django.utils.safestring import SafeString
 
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.matters import MatterPage, matter_page
-from mulin.core.records.fragment_cache import built
+from mulin.core.records.fragment_cache import get_cached_fragment
 
 
 def drawn(matter: Matter, voices: Sequence[Voice] | None = None) -> SafeString:
@@ -27,4 +27,4 @@ def rendered(shown: MatterPage, *, now: datetime) -> SafeString:
 
 def body(matter: Matter, voices: Sequence[Voice] | None = None) -> SafeString:
     """Return a matter's rendered public part from the cache, for pages with many visitors."""
-    return built(f"matter.{matter.thread.number}", lambda: drawn(matter, voices))
+    return get_cached_fragment(f"matter.{matter.thread.number}", lambda: drawn(matter, voices))

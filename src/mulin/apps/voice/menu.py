@@ -3,7 +3,7 @@
 from django.utils.translation import pgettext_lazy
 
 from mulin.core.gate import Viewer
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 
 
 def works_for_a_unit(viewer: Viewer) -> bool:
@@ -12,30 +12,32 @@ def works_for_a_unit(viewer: Viewer) -> bool:
 
 
 register(
-    Entry("voice:intake", pgettext_lazy("menu", "登记诉求"), Group.TOP_BAR, 20, verbs=("voice.record",), icon="plus"),
-    Entry(
+    MenuEntry(
+        "voice:intake", pgettext_lazy("menu", "登记诉求"), MenuGroup.TOP_BAR, 20, verbs=("voice.record",), icon="plus"
+    ),
+    MenuEntry(
         "voice:pile",
         pgettext_lazy("menu", "诉求受理"),
-        Group.REQUESTS,
+        MenuGroup.REQUESTS,
         10,
         verbs=("voice.read",),
         near=("/desk/say/", "/desk/voice/", "/desk/stack/", "/desk/paper/", "/desk/hers/"),
         tasks=("voice.waiting",),
     ),
-    Entry(
+    MenuEntry(
         "voice:desk",
         pgettext_lazy("menu", "事项"),
-        Group.REQUESTS,
+        MenuGroup.REQUESTS,
         20,
         verbs=("voice.read",),
         near=("/desk/matter/",),
         query="?state=running",
         tasks=("voice.",),
     ),
-    Entry(
+    MenuEntry(
         "voice:unit",
         pgettext_lazy("menu", "本单位事项"),
-        Group.REQUESTS,
+        MenuGroup.REQUESTS,
         30,
         when=works_for_a_unit,
         tasks=(
@@ -46,36 +48,38 @@ register(
             "resolutions.duty",
         ),
     ),
-    Entry("voice:unit", pgettext_lazy("bar", "事项"), Group.BOTTOM_BAR, 10, when=works_for_a_unit, icon="list-checks"),
-    Entry(
+    MenuEntry(
+        "voice:unit", pgettext_lazy("bar", "事项"), MenuGroup.BOTTOM_BAR, 10, when=works_for_a_unit, icon="list-checks"
+    ),
+    MenuEntry(
         "voice:calls",
         pgettext_lazy("menu", "回访"),
-        Group.REQUESTS,
+        MenuGroup.REQUESTS,
         40,
         verbs=("voice.judge",),
         near=("/desk/judge/", "/desk/phone/"),
         tasks=("voice.judgement", "voice.call"),
     ),
-    Entry(
+    MenuEntry(
         "voice:tickets",
         pgettext_lazy("menu", "热线工单"),
-        Group.REQUESTS,
+        MenuGroup.REQUESTS,
         45,
         verbs=("voice.read",),
         tasks=("voice.ticket_reply",),
     ),
-    Entry(
+    MenuEntry(
         "voice:petitions",
         pgettext_lazy("menu", "信访事项"),
-        Group.REQUESTS,
+        MenuGroup.REQUESTS,
         60,
         verbs=("matter.steer",),
         tasks=("voice.petition",),
     ),
-    Entry(
+    MenuEntry(
         "voice:rules",
         pgettext_lazy("menu", "规则设置"),
-        Group.SETTINGS,
+        MenuGroup.SETTINGS,
         10,
         verbs=("rules.set",),
         near=("/desk/calendar/", "/desk/routes/", "/desk/privacy/", "/desk/archives/"),

@@ -13,22 +13,22 @@ from mulin.apps.voice.models import Commitment, Matter
 from mulin.apps.voice.rules import news_words as words
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core import news
-from mulin.core.news import DEEDS, Piece, Span, Table, day, few
-from mulin.core.records.days import local_day
+from mulin.core.news import DEEDS, NewsPeriod, Story, StoryTable, format_chinese_count, format_chinese_date
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Entry
-from mulin.core.records.writing import Line, read
+from mulin.core.records.writing import EntryData, parse_entry_rows
 
 TURNS = ("promised", "milestone", "met", "delivered", "explained", "reopened", "settled")  # worth a piece of its own
 MOST = 40  # stories
 ROWS, LISTED = 12, 8
 
 
-def _overdue(matter: Matter, span: Span) -> bool:
+def _overdue(matter: Matter, span: NewsPeriod) -> bool:
     """Return whether a matter is in the overdue list, which its story and commitments must not contradict."""
     return not span.past and matter.phase in LIVE and matter.due_at is not None and matter.due_at <= span.until
 
 
-def _stories(span: Span) -> Iterator[Piece]:
+def _stories(span: NewsPeriod) -> Iterator[Story]:
     """Yield a story, told from the beginning, for each matter with a newsworthy step in the period."""
     turned = Entry.objects.filter(
         thread__kind="matter",
@@ -48,10 +48,10 @@ def _stories(span: Span) -> Iterator[Piece]:
     for photo in Attachment.objects.filter(thread__in=threads, audience=Attachment.PUBLIC).exclude(caption=""):
         photos[photo.thread_id][photo.sha256] = photo
     for matter in matters:
-        yield _story(matter, read(said[matter.thread_id]), photos[matter.thread_id], span)
+        yield _story(matter, parse_entry_rows(said[matter.thread_id]), photos[matter.thread_id], span)
 
 
-def _story(matter: Matter, lines: Sequence[Line], photos: dict[str, Attachment], span: Span) -> Piece:
+def _story(matter: Matter, lines: Sequence[EntryData], photos: dict[str, Attachment], span: NewsPeriod) -> Story:
     number = matter.thread.number
     told = words.tell(
         number,
@@ -59,11 +59,11 @@ def _story(matter: Matter, lines: Sequence[Line], photos: dict[str, Attachment],
         matter.description,
         lines,
         voices=matter.speaker_count,
-        today=local_day(span.until),
+        today=to_local_date(span.until),
         overdue=_overdue(matter, span),
     )
     shown = [photos[name] for line in lines for name in line.payload.get("photos", ()) if name in photos]
-    return Piece(
+    return Story(
         key=f"matter:{number}",
         section=DEEDS,
         title=told.title,
@@ -78,9 +78,9 @@ def _story(matter: Matter, lines: Sequence[Line], photos: dict[str, Attachment],
     )
 
 
-def _promises(span: Span) -> QuerySet[Commitment]:
+def _promises(span: NewsPeriod) -> QuerySet[Commitment]:
     """Return the commitments that were made or fell due in the period."""
-    first, last = local_day(span.since), local_day(span.until)
+    first, last = to_local_date(span.since), to_local_date(span.until)
     fresh = Q(promised_at__gt=span.since, promised_at__lte=span.until) | Q(due_on__gt=first, due_on__lte=last)
     rows = Commitment.objects.filter(fresh, matter__place_path__below=span.path, dropped_at=None)
     return (
@@ -92,22 +92,22 @@ def _promises(span: Span) -> QuerySet[Commitment]:
 
 def _days(row: Commitment, today: date) -> str:
     """Format a commitment's original due date and, if it has changed, the current one."""
-    due = day(row.due_on, today)
-    return f"{day(row.first_on, today)}，后来改到{due}" if row.first_on else due
+    due = format_chinese_date(row.due_on, today)
+    return f"{format_chinese_date(row.first_on, today)}，后来改到{due}" if row.first_on else due
 
 
 def _done_on(row: Commitment, until: datetime) -> date | None:
-    return local_day(row.delivered_at) if row.delivered_at and row.delivered_at <= until else None
+    return to_local_date(row.delivered_at) if row.delivered_at and row.delivered_at <= until else None
 
 
-def _states(rows: Sequence[Commitment], span: Span) -> Iterator[words.Kept]:
+def _states(rows: Sequence[Commitment], span: NewsPeriod) -> Iterator[words.Kept]:
     """Yield each commitment's status; one whose matter was reopened afterwards does not count as kept."""
     turns = Entry.objects.filter(
         thread__in=_promises(span).values("matter__thread"), verb="reopened", at__lte=span.until
     )
     reopened = Counter(turns.values_list("thread", flat=True))
     for row in rows:
-        state = words.kept(row.due_on, _done_on(row, span.until), local_day(span.until))
+        state = words.kept(row.due_on, _done_on(row, span.until), to_local_date(span.until))
         if row.round <= reopened[row.matter.thread_id]:
             yield words.UNSOLVED
         elif state.tone != "late" and _overdue(row.matter, span):
@@ -116,16 +116,16 @@ def _states(rows: Sequence[Commitment], span: Span) -> Iterator[words.Kept]:
             yield state
 
 
-def _kept(span: Span, told: dict[str, str]) -> Iterator[Piece]:
+def _kept(span: NewsPeriod, told: dict[str, str]) -> Iterator[Story]:
     """Yield the newspaper table of the period's commitments and their results."""
-    today, rows = local_day(span.until), list(_promises(span))
+    today, rows = to_local_date(span.until), list(_promises(span))
     if not rows:
         return
     states = list(_states(rows, span))
     # When the table is cut short, the commitments that were not kept are the ones that stay in it.
     late_first = sorted(zip(rows, states, strict=True), key=lambda one: one[1].tone != "late")[:ROWS]
     listed = sorted(late_first, key=lambda one: (one[0].due_on, one[0].pk))
-    yield Piece(
+    yield Story(
         key="promises",
         section=DEEDS,
         title="答应了的，办得怎样",
@@ -133,7 +133,7 @@ def _kept(span: Span, told: dict[str, str]) -> Iterator[Piece]:
         weight=7,
         must=True,
         link=reverse("voice:matters"),
-        table=Table(
+        table=StoryTable(
             heads=(("哪件事", 9), ("谁答应的", 7), ("答应了什么", 10), ("说好哪天", 7), ("怎样了", 9)),
             rows=tuple(
                 (
@@ -152,12 +152,12 @@ def _kept(span: Span, told: dict[str, str]) -> Iterator[Piece]:
 
 def _last(end: datetime | None) -> date | None:
     """Return the day on which a deadline falls; midnight belongs to the day that it ends."""
-    return local_day(end - timedelta(seconds=1)) if end else None
+    return to_local_date(end - timedelta(seconds=1)) if end else None
 
 
-def _listed(span: Span) -> Iterator[Piece]:
+def _listed(span: NewsPeriod) -> Iterator[Story]:
     """Yield one piece that lists overdue matters and one that lists newly opened ones."""
-    today = local_day(span.until)
+    today = to_local_date(span.until)
     running = Matter.objects.filter(place_path__below=span.path, phase__in=[*LIVE]).select_related("holder", "thread")
     late = running.filter(due_at__lte=span.until).order_by("due_at", "pk")
     if count := late.count():
@@ -165,11 +165,11 @@ def _listed(span: Span) -> Iterator[Piece]:
             words.late(row.thread.number, row.title, row.holder.name, _last(row.due_at), today) for row in late[:LISTED]
         ]
         more = (f"另外还有{count - LISTED}件，网页上都列着。",) if count > LISTED else ()
-        yield Piece(
+        yield Story(
             key="late",
             section=DEEDS,
-            title=f"这{few(count)}件事，晚了",
-            text=(f"到{day(today)}为止，下面这些过了说好的日子，还没有办完。", *lines, *more),
+            title=f"这{format_chinese_count(count)}件事，晚了",
+            text=(f"到{format_chinese_date(today)}为止，下面这些过了说好的日子，还没有办完。", *lines, *more),
             weight=6,
             link=reverse("voice:matters") + "?state=late",
         )
@@ -180,17 +180,17 @@ def _listed(span: Span) -> Iterator[Piece]:
         lines = [
             words.fresh(row.thread.number, row.title, row.holder.name, _last(row.due_at)) for row in fresh[:LISTED]
         ]
-        yield Piece(
+        yield Story(
             key="fresh",
             section=DEEDS,
             title="刚说起来的事",
-            text=(f"到{day(today)}为止，有{count}件刚记进台账，正在找人办。", *lines),
+            text=(f"到{format_chinese_date(today)}为止，有{count}件刚记进台账，正在找人办。", *lines),
             weight=4,
             link=reverse("voice:matters") + "?state=running",
         )
 
 
-def pieces(span: Span) -> Iterator[Piece]:
+def pieces(span: NewsPeriod) -> Iterator[Story]:
     """Yield all the voice app's newspaper pieces for a period."""
     stories = list(_stories(span))
     yield from _kept(span, {story.number: story.state for story in stories})

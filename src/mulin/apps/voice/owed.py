@@ -16,9 +16,9 @@ from mulin.apps.voice.models import Commitment, Matter
 from mulin.apps.voice.queries import urging, voices
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
 from mulin.core.gate import Viewer
-from mulin.core.groups.models import Kind
+from mulin.core.groups.models import GroupKind
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 
 OF_MATTER = "matter__place_path"
@@ -32,7 +32,7 @@ def _open_promises(viewer: Viewer) -> QuerySet[Commitment]:
 
 
 def _due(viewer: Viewer, now: datetime) -> QuerySet[Commitment]:
-    return _open_promises(viewer).filter(due_on__lte=local_day(now), matter__paused_until=None)
+    return _open_promises(viewer).filter(due_on__lte=to_local_date(now), matter__paused_until=None)
 
 
 def _later_days(viewer: Viewer, _now: datetime) -> QuerySet[Commitment]:
@@ -59,7 +59,7 @@ def _of_her_unit(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
 
 def _of_her_place(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
     """Return unanswered reminders at the viewer's places; for the office, only on matters that it holds."""
-    hers = ~viewer.build_scope_filter(STEER, OF_ENTRY) | Q(thread__matter__holder__kind=Kind.OFFICE)
+    hers = ~viewer.build_scope_filter(STEER, OF_ENTRY) | Q(thread__matter__holder__kind=GroupKind.OFFICE)
     return (
         urging.unanswered()
         .filter(RUNNING, viewer.build_scope_filter("matter.open", OF_ENTRY), hers)
@@ -69,7 +69,7 @@ def _of_her_place(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
 
 def _in_vain(viewer: Viewer, now: datetime) -> QuerySet[Entry]:
     rows = urging.unanswered().filter(RUNNING, viewer.build_scope_filter(STEER, OF_ENTRY))
-    return rows.alias(day=Cast(urging.fact("due"), TextField())).filter(day__lt=local_day(now).isoformat())
+    return rows.alias(day=Cast(urging.fact("due"), TextField())).filter(day__lt=to_local_date(now).isoformat())
 
 
 def _watched(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
@@ -78,9 +78,9 @@ def _watched(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
 
 def _urged(
     name: str, title: str | Promise, verb: str, rows: Callable[[Viewer, datetime], QuerySet[Entry]]
-) -> owed.Kind:
+) -> owed.TaskType:
     page = "voice:matter_desk" if verb else "voice:unit_matter"
-    return owed.Kind(
+    return owed.TaskType(
         name=f"voice.{name}",
         title=title,
         verb=verb,
@@ -97,7 +97,7 @@ def _urged(
 
 def register() -> None:
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="voice.promise_due",
             title=_("跟进到期承诺"),
             verb="matter.open",
@@ -110,7 +110,7 @@ def register() -> None:
             covers=("voice.Commitment.due_on",),
             place=OF_MATTER,
         ),
-        owed.Kind(
+        owed.TaskType(
             name="voice.later_day",
             title=_("审核延期"),
             verb="matter.open",
@@ -124,12 +124,12 @@ def register() -> None:
             pile_url=lambda: reverse("voice:desk", query={"flag": "proposals"}),
             icon="hourglass",
         ),
-        owed.Kind(
+        owed.TaskType(
             name="voice.judgement",
             title=_("回访"),
             verb="voice.judge",
             rows=_to_be_judged,
-            day=owed.last_moment("window_ends"),
+            day=owed.build_last_second_expression("window_ends"),
             text="title",
             key="thread__number",
             url=lambda _number: reverse("voice:calls"),
@@ -137,7 +137,7 @@ def register() -> None:
             pile_url=lambda: reverse("voice:calls"),
             icon="phone",
         ),
-        owed.Kind(
+        owed.TaskType(
             name="voice.call",
             title=_("代单位联系反映人"),
             verb="voice.record",

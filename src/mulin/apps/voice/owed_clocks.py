@@ -17,7 +17,7 @@ from mulin.apps.voice.queries import tickets, voices
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
-from mulin.core.records.days import ZONE, local_day
+from mulin.core.records.days import ZONE, to_local_date
 
 OPEN, STEER = "matter.open", "matter.steer"
 
@@ -36,7 +36,7 @@ def _open_promises() -> QuerySet[Commitment]:
 
 def _overdue_matters(viewer: Viewer, now: datetime) -> QuerySet[Matter]:
     """Return overdue matters, except those that already have a task for a due commitment or for assignment."""
-    promise_due = _open_promises().filter(matter=OuterRef("pk"), due_on__lte=local_day(now))
+    promise_due = _open_promises().filter(matter=OuterRef("pk"), due_on__lte=to_local_date(now))
     rows = Matter.objects.filter(
         viewer.build_scope_filter(OPEN), ~Exists(promise_due), phase__in=[*LIVE], due_at__lte=now
     )
@@ -58,7 +58,9 @@ def _promised_by_unit(viewer: Viewer, _now: datetime) -> QuerySet[Commitment]:
 
 def _find_promise_day() -> Case:
     """Build an expression for a commitment's due date, or the hotline's deadline if that is earlier."""
-    hotline = TruncDate(ExpressionWrapper(owed.last_moment("matter__ticket_due_at"), DateTimeField()), tzinfo=ZONE)
+    hotline = TruncDate(
+        ExpressionWrapper(owed.build_last_second_expression("matter__ticket_due_at"), DateTimeField()), tzinfo=ZONE
+    )
     return Case(When(GreaterThan(F("due_on"), hotline), then=hotline), default="due_on")
 
 
@@ -68,19 +70,19 @@ def _link(page: str, action: str, number: str) -> str:
 
 def register() -> None:
     matter: dict[str, Any] = {
-        "day": owed.last_moment("due_at"),
+        "day": owed.build_last_second_expression("due_at"),
         "hourly": True,
         "text": "title",
         "key": "thread__number",
     }
     of_unit = partial(_link, "unit_matter", "")
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="voice.waiting",
             title=_("受理新诉求"),
             verb=OPEN,
             rows=_waiting_voices,
-            day=owed.last_moment("due_at"),
+            day=owed.build_last_second_expression("due_at"),
             hourly=True,
             text="words__text",
             key="thread__number",
@@ -91,7 +93,7 @@ def register() -> None:
             place=voices.GROUND,
             grid_first=True,
         ),
-        owed.Kind(
+        owed.TaskType(
             "voice.assign",
             _("派单"),
             OPEN,
@@ -100,7 +102,7 @@ def register() -> None:
             icon="send",
             **matter,
         ),
-        owed.Kind(
+        owed.TaskType(
             "voice.returned",
             _("退单待转派"),
             STEER,
@@ -109,7 +111,7 @@ def register() -> None:
             icon="undo-2",
             **matter,
         ),
-        owed.Kind(
+        owed.TaskType(
             "voice.overdue",
             _("跟进逾期事项"),
             OPEN,
@@ -120,12 +122,12 @@ def register() -> None:
             icon="hourglass",
             **matter,
         ),
-        owed.Kind(
+        owed.TaskType(
             name="voice.ticket_reply",
             title=_("回复热线"),
             verb=OPEN,
             rows=lambda viewer, _now: tickets.list_unreplied(viewer),
-            day=owed.last_moment("ticket_due_at"),
+            day=owed.build_last_second_expression("ticket_due_at"),
             hourly=True,
             text="ticket",
             key="thread__number",
@@ -134,11 +136,11 @@ def register() -> None:
             covers=("voice.Voice.ticket_due_at",),
             icon="send",
         ),
-        owed.Kind("voice.unit_accept", _("签收"), "", partial(_held_by_unit, Phase.ASKED), url=of_unit, **matter),
-        owed.Kind(
+        owed.TaskType("voice.unit_accept", _("签收"), "", partial(_held_by_unit, Phase.ASKED), url=of_unit, **matter),
+        owed.TaskType(
             "voice.unit_promise", _("承诺时限"), "", partial(_held_by_unit, Phase.ACCEPTED), url=of_unit, **matter
         ),
-        owed.Kind(
+        owed.TaskType(
             name="voice.unit_deliver",
             title=_("办理并报办结"),
             verb="",

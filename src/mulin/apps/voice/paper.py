@@ -22,11 +22,17 @@ from mulin.apps.voice.queries.matters import MatterPage
 from mulin.apps.voice.queries.sheets import door_of, subjects
 from mulin.apps.voice.rules.clock import last_day
 from mulin.core.exports import NOBODY, Disclosure
-from mulin.core.language import in_english, short_day
-from mulin.core.pdf_response import as_pdf
+from mulin.core.language import format_short_date, is_english_active
+from mulin.core.pdf_response import render_pdf_response
 from mulin.core.places.models import Place
-from mulin.core.places.queries import communities, community_path, duty_phone, find_duty_phone, street
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import (
+    choose_duty_phone,
+    find_subdistrict,
+    get_community_path,
+    get_duty_phone,
+    list_communities,
+)
+from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 
 PLAIN = {Sheet.Form.SAY: "ML-1", Sheet.Form.JUDGE: "ML-2", Sheet.Form.OWN: "ML-4"}  # on blank forms for everybody
@@ -35,12 +41,12 @@ DOORS = {Sheet.Form.SAY: "voice:say", Sheet.Form.JUDGE: "voice:slip_door", Sheet
 
 def frame(place: Place | None = None) -> dict[str, Any]:
     """Return the header and footer values of a paper form: community, phone, language and where to hand it in."""
-    whole = street()
+    whole = find_subdistrict()
     place = place or whole
     return {
         "community": place.title if place else _("睦邻"),
-        "phone": duty_phone(place, whole),
-        "english": in_english(),
+        "phone": choose_duty_phone(place, whole),
+        "english": is_english_active(),
         "hand_in": _("社区服务窗口，或者交给您的社工"),
     }
 
@@ -126,46 +132,46 @@ def slip_link(request: HttpRequest, number: str) -> str:
 
 def slips_pdf(request: HttpRequest, slips: Sequence[Slip], paper: str) -> HttpResponse:
     """Render receipts as a PDF for an 80 mm roll, or in A5, two to a page."""
-    named = {place.path: place for place in communities()}
-    whole = street()
+    named = {place.path: place for place in list_communities()}
+    whole = find_subdistrict()
     pieces, about = [], subjects([slip.voice for slip in slips])
     for slip in slips:
         voice = slip.voice
-        place = named.get(community_path(voice.place_path)) or whole
+        place = named.get(get_community_path(voice.place_path)) or whole
         pieces.append(
             typeset.Slip(
                 number=voice.thread.number,
                 secret=slip.secret.replace("-", ""),
                 community=place.title if place else "",
-                heard=local_day(voice.heard_at),
-                recorded=local_day(voice.recorded_at),
-                answer_by=last_day(voice.due_at) if voice.due_at else local_day(voice.recorded_at),
-                phone=duty_phone(place, whole),
+                heard=to_local_date(voice.heard_at),
+                recorded=to_local_date(voice.recorded_at),
+                answer_by=last_day(voice.due_at) if voice.due_at else to_local_date(voice.recorded_at),
+                phone=choose_duty_phone(place, whole),
                 link=slip_link(request, voice.thread.number),
                 about=about[voice.pk][:60],
                 door=door_of(voice)[:120],
                 # A confidential caller's name is never printed.
                 handed_to="" if voice.confidential else voice.listed_name[:60],
                 paper="roll" if paper == "roll" else "A5",
-                english=in_english(),
+                english=is_english_active(),
             )
         )
-    homes = {community_path(slip.voice.place_path) for slip in slips}
+    homes = {get_community_path(slip.voice.place_path) for slip in slips}
     path = homes.pop() if len(homes) == 1 else ""
-    return as_pdf("slip", pieces, file="slips", place_path=path, discloses=named_on_slips(slips))
+    return render_pdf_response("slip", pieces, file="slips", place_path=path, discloses=named_on_slips(slips))
 
 
 def sheets_pdf(request: HttpRequest, sheets: Sequence[Sheet]) -> HttpResponse:
     """Render paper forms as a PDF, each with its own code."""
     pieces = [printed(request, sheet) for sheet in sheets]
-    return as_pdf("form", pieces, file="forms", place_path=sheets[0].place.path, discloses=NOBODY)
+    return render_pdf_response("form", pieces, file="forms", place_path=sheets[0].place.path, discloses=NOBODY)
 
 
 def large_pdf(page: MatterPage, *, today: date) -> HttpResponse:
     """Render a matter as a large-print PDF, to be read aloud or taken home."""
     matter = page.matter
-    whole = street()
-    place = communities().filter(path=community_path(matter.place_path)).first() or whole
+    whole = find_subdistrict()
+    place = list_communities().filter(path=get_community_path(matter.place_path)).first() or whole
     states = {"done": "done", "now": "now", "todo": "next"}
     blocks: list[typeset.Heading | typeset.Paragraph | typeset.Steps] = [
         typeset.Paragraph(matter.description),
@@ -181,7 +187,8 @@ def large_pdf(page: MatterPage, *, today: date) -> HttpResponse:
             for row in page.commitments
         ]
     told = [
-        _("%(day)s %(who)s：%(what)s") % {"day": short_day(local_day(told.at)), "who": told.who, "what": told.what}
+        _("%(day)s %(who)s：%(what)s")
+        % {"day": format_short_date(to_local_date(told.at)), "who": told.who, "what": told.what}
         for told in page.story[-8:]
     ]
     blocks += [typeset.Heading(_("最近的事")), *(typeset.Paragraph(line) for line in told)]
@@ -189,19 +196,19 @@ def large_pdf(page: MatterPage, *, today: date) -> HttpResponse:
         title=matter.title,
         blocks=blocks,
         community=place.title if place else "",
-        phone=find_duty_phone(place),
+        phone=get_duty_phone(place),
         printed=today,
         number=matter.thread.number,
-        english=in_english(),
+        english=is_english_active(),
     )
-    return as_pdf(
+    return render_pdf_response(
         "large_print", piece, file=f"{matter.thread.number}-large", place_path=matter.place_path, discloses=NOBODY
     )
 
 
 def carried_pdf(matter: Matter, told: FromSpeakers, owed: Sequence[Commitment], *, today: date) -> HttpResponse:
     """Render the PDF for whoever goes on site: location, task, commitments and the speakers' supplements."""
-    place = communities().filter(path=community_path(matter.place_path)).first()
+    place = list_communities().filter(path=get_community_path(matter.place_path)).first()
     where = [part for spot in told.spots for part in (spot.words, spot.place, spot.beside, spot.point) if part]
     blocks: list[typeset.Heading | typeset.Paragraph | typeset.Steps] = [
         typeset.Heading(_("去哪里")),
@@ -220,13 +227,13 @@ def carried_pdf(matter: Matter, told: FromSpeakers, owed: Sequence[Commitment], 
         title=matter.title,
         blocks=blocks,
         community=place.title if place else "",
-        phone=duty_phone(place, street()),
+        phone=choose_duty_phone(place, find_subdistrict()),
         printed=today,
         number=matter.thread.number,
-        english=in_english(),
+        english=is_english_active(),
     )
     quoted = Q(thread__number__in=[*told.located, *(one.number for one in told.added if one.text)])
     discloses = disclosed_by(Voice.objects.filter(quoted), gettext_noop("打印上门办事的单子"), field="words")
-    return as_pdf(
+    return render_pdf_response(
         "large_print", piece, file=f"{matter.thread.number}-carry", place_path=matter.place_path, discloses=discloses
     )

@@ -28,11 +28,11 @@ from mulin.apps.voice.wechat.links import describe_links, list_links_of
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
-from mulin.core.people.phone import digits
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.phone import extract_phone_digits
 from mulin.core.records.models import Entry, Sealed, Thread
-from mulin.core.records.sealed import shred
-from mulin.core.records.writing import writing
+from mulin.core.records.sealed import erase_sealed_text
+from mulin.core.records.writing import write_to_register
 from mulin.core.registry import Registry
 
 _OVER = (Phase.CLOSED, Phase.MERGED)
@@ -61,7 +61,7 @@ _unties: Registry[str, Callable[[Voice], None]] = Registry()
 def voices_of(person: Person) -> QuerySet[Voice]:
     """Return the voices linked to a person, and the unlinked ones with that person's name and phone number."""
     hers = Q(speaker=person)
-    if digits(person.phone):
+    if extract_phone_digits(person.phone):
         hers |= Q(speaker=None, speaker_name=person.name, speaker_phone=person.phone)
     rows = Voice.objects.filter(hers).select_related("thread", "words", "speaker", "place", "posted")
     return rows.order_by("pk")
@@ -94,12 +94,12 @@ def shred_texts(texts: Sequence[Text], *, by: Viewer, now: datetime) -> int:
     """Shred the texts not yet shredded, writing one `redacted` entry per thread, and return how many."""
     open_texts = [text for text in texts if text.row.shredded_at is None]
     threads = {text.thread.pk: text.thread for text in open_texts}
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         for key, thread in sorted(threads.items()):
             going = [text.row for text in open_texts if text.thread.pk == key]
             writer.add_entry(thread, "redacted", {"sealed": [str(row.uuid) for row in going]}, on_behalf_of="")
             for row in going:
-                shred(row, now=now)
+                erase_sealed_text(row, now=now)
     return len(open_texts)
 
 
@@ -140,19 +140,19 @@ def _call_stays() -> str:
     return _("这个电话也问了别的邻居，分不开")
 
 
-def _fates(person: Person) -> Iterator[Fate]:
+def _fates(person: Person) -> Iterator[ErasureOutcome]:
     """Yield the rows that erasure removes or keeps; a voice's texts, receipt and files go with the voice."""
     voices = voices_of(person)
     mine = voices.order_by().values("pk")
     said = ~Q(text="", outcome="")
-    yield Fate(person.spoke_for.all())
-    yield Fate(voices)
-    yield Fate(list_links_of(person))
-    yield Fate(Evaluation.objects.filter(voice__in=mine), _judged_stays())
-    yield Fate(_calls_about(mine).filter(said, _others_spoke(mine)), _call_stays())
+    yield ErasureOutcome(person.spoke_for.all())
+    yield ErasureOutcome(voices)
+    yield ErasureOutcome(list_links_of(person))
+    yield ErasureOutcome(Evaluation.objects.filter(voice__in=mine), _judged_stays())
+    yield ErasureOutcome(_calls_about(mine).filter(said, _others_spoke(mine)), _call_stays())
 
 
-def _lines(person: Person) -> Iterator[Row]:
+def _lines(person: Person) -> Iterator[PersonalDataRow]:
     voices = list(voices_of(person).prefetch_related("thread__attachments"))
     what, texts = _what(), texts_of(voices)
     for voice in voices:
@@ -163,13 +163,13 @@ def _lines(person: Person) -> Iterator[Row]:
         facts += [
             part for part in (voice.speaker_name, voice.speaker_phone, voice.address, voice.where, voice.ticket) if part
         ]
-        yield Row(voice.heard_at, _("一条民声"), " · ".join(facts), number)
+        yield PersonalDataRow(voice.heard_at, _("一条民声"), " · ".join(facts), number)
         if voice.slip_printed_at:
-            yield Row(voice.slip_printed_at, _("回执"), _("密码只存一个印记，看不出原来的字"), number)
+            yield PersonalDataRow(voice.slip_printed_at, _("回执"), _("密码只存一个印记，看不出原来的字"), number)
         yield from _sent(voice, number)
         for text in texts[voice.pk]:
             if text.row.text:
-                yield Row(text.at, what[text.verb], text.row.text, text.thread.number)
+                yield PersonalDataRow(text.at, what[text.verb], text.row.text, text.thread.number)
     judged = Evaluation.objects.filter(voice__in=[voice.pk for voice in voices]).select_related("matter__thread")
     for row in judged.order_by("pk"):
         said = " · ".join(
@@ -179,32 +179,34 @@ def _lines(person: Person) -> Iterator[Row]:
                 _("满意 %(n)s 分") % {"n": row.satisfied},
             ]
         )
-        yield Row(row.at, _("评议"), said, row.matter.thread.number, _judged_stays())
+        yield PersonalDataRow(row.at, _("评议"), said, row.matter.thread.number, _judged_stays())
     for spoken in person.spoke_for.select_related("thread").order_by("pk"):
-        yield Row(spoken.heard_at, _("替别人说过话"), str(spoken.get_kind_display()), spoken.thread.number)
+        yield PersonalDataRow(spoken.heard_at, _("替别人说过话"), str(spoken.get_kind_display()), spoken.thread.number)
     yield from describe_links(person)
     for call, alone in _calls(voices):
         said = "　".join(part for part in (call.text, call.outcome) if part)
         if said:
-            yield Row(call.asked_at, _("替单位打电话"), said, call.matter.thread.number, "" if alone else _call_stays())
+            yield PersonalDataRow(
+                call.asked_at, _("替单位打电话"), said, call.matter.thread.number, "" if alone else _call_stays()
+            )
 
 
-def _sent(voice: Voice, number: str) -> Iterator[Row]:
+def _sent(voice: Voice, number: str) -> Iterator[PersonalDataRow]:
     """Yield a row for each photo and recording sent with a voice, and for its Open311 data."""
     photos = (row for row in voice.thread.attachments.all() if row.role in RESIDENT_PHOTO_ROLES)
     for photo in sorted(photos, key=lambda row: row.pk):
-        yield Row(photo.at, _("一起交来的照片"), photo.caption or photo.content_type, number)
+        yield PersonalDataRow(photo.at, _("一起交来的照片"), photo.caption or photo.content_type, number)
     for row in sorted(voice.thread.attachments.all(), key=lambda row: row.pk):
         if row.role in RECORDING_ROLES:
-            yield Row(row.at, _("录音"), _("凭回执或邻里卡打开这一条，可以听，也可以下载"), number)
+            yield PersonalDataRow(row.at, _("录音"), _("凭回执或邻里卡打开这一条，可以听，也可以下载"), number)
     posted: Posted | None = getattr(voice, "posted", None)
     if posted is not None:
         sent = " · ".join(part for part in (posted.address, posted.email, posted.media_url, posted.attributes) if part)
         if sent:
-            yield Row(voice.heard_at, _("随话一起递来的"), sent, number)
+            yield PersonalDataRow(voice.heard_at, _("随话一起递来的"), sent, number)
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> Done:
+def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     voices = list(voices_of(person))
     before = list(_lines(person))
     # Notes of a call that also concerned other speakers cannot be separated, so they stay.
@@ -216,7 +218,9 @@ def _forget(person: Person, by: Viewer, now: datetime) -> Done:
         release(voice, by=by, now=now)
     list_links_of(person).delete()
     person.spoke_for.update(spoken_by=None)
-    return Done(sum(not row.stays for row in before), tuple(personal_data.kept(row.stays for row in before)))
+    return ErasureResult(
+        sum(not row.stays for row in before), tuple(personal_data.count_retention_reasons(row.stays for row in before))
+    )
 
 
 def register_voice_unlinker(model: str, untie: Callable[[Voice], None]) -> None:
@@ -227,7 +231,7 @@ def register_voice_unlinker(model: str, untie: Callable[[Voice], None]) -> None:
 
 def release(voice: Voice, *, by: Viewer, now: datetime) -> None:
     """Shred a voice's texts and unlink it from its speaker, withdrawing it if it is still being handled."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         voice.ticket = ""
         voice.save(update_fields=["ticket"])
         forget_where(voice)  # first: shredding brings the search index up to date

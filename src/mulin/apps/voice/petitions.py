@@ -16,9 +16,9 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.notifications.policies import register_withheld_notifications
 from mulin.core.records import checks, owed
-from mulin.core.records.checks import Finding, compared
+from mulin.core.records.checks import Finding, report_thread_differences
 from mulin.core.records.models import Entry
-from mulin.core.records.writing import Line, told
+from mulin.core.records.writing import EntryData, group_entries_by_thread
 
 
 class PetitionPolicy:
@@ -31,7 +31,7 @@ class PetitionPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: Petition) -> bool:
         """Return whether the viewer may handle a petition; `read` is also granted to its speaker."""
-        if verb == "read" and gate.may(viewer, "own", row.voice):
+        if verb == "read" and gate.has_permission(viewer, "own", row.voice):
             return True
         hers = row.voice.speaker is not None and str(row.voice.speaker.uuid) == viewer.person
         return viewer.can(HANDLE, row.voice.place_path) and not hers and viewer.ref not in row.aside.split()
@@ -47,7 +47,7 @@ def _open(viewer: Viewer, _now: datetime) -> QuerySet[Petition]:
     return at_desk(viewer).filter(due_on__isnull=False, voice__state=Voice.State.REFERRED)
 
 
-def _wrong(row: Petition, lines: list[Line]) -> Iterator[str]:
+def _wrong(row: Petition, lines: list[EntryData]) -> Iterator[str]:
     state = rules.fold(lines)
     if (row.stage, row.due_on) != (state.stage, state.due_on):
         yield "信访事项和台账不一致"
@@ -57,8 +57,10 @@ def _check() -> Iterator[int | Finding]:
     rows = {row.voice.thread_id: row for row in Petition.objects.select_related("voice__thread")}
     if len(rows) != Entry.objects.filter(verb=rules.RECEIVED).count():
         yield Finding("信访", "信访事项的件数和台账不一致")
-    for thread, lines in told(Entry.objects.filter(thread__in=Petition.objects.values("voice__thread"))):
-        yield from compared(str(rows[thread].voice), _wrong(rows[thread], lines))
+    for thread, lines in group_entries_by_thread(
+        Entry.objects.filter(thread__in=Petition.objects.values("voice__thread"))
+    ):
+        yield from report_thread_differences(str(rows[thread].voice), _wrong(rows[thread], lines))
 
 
 def register() -> None:
@@ -67,7 +69,7 @@ def register() -> None:
     register_withheld_notifications("voice", _standing_aside)
     checks.register(checks.Check("信访", Petition.objects.count, _check))
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="voice.petition",
             title=gettext_lazy("书面告知或答复信访人"),
             verb=HANDLE,

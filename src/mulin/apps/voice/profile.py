@@ -20,7 +20,7 @@ from mulin.core.workbench import Link
 
 def _find_open_cases(people: Sequence[Person], viewer: Viewer) -> Iterator[OpenCase]:
     """Yield these people's waiting voices, and the unclosed matters of their linked voices."""
-    voices = gate.visible(
+    voices = gate.filter_visible(
         Voice.objects.filter(viewer.build_scope_filter("voice.read"), speaker__in=people), viewer, "list"
     )
     waiting = voices.filter(state=Voice.State.WAITING).order_by("pk")
@@ -34,13 +34,13 @@ def _find_open_cases(people: Sequence[Person], viewer: Viewer) -> Iterator[OpenC
         yield OpenCase(person, title, number, reverse("voice:matter_desk", args=[number]))
 
 
-def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.Profile:
+def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
     if person.left_on or not viewer.can("voice.record", person.place_path):
-        return profile.Profile()
+        return profile.ProfileSection()
     url = reverse("voice:intake", query={"person": person.uuid})
-    return profile.Profile(links=[Link(_("替本人登记诉求"), url, "inbox", _("服务"), frequent=True)])
+    return profile.ProfileSection(links=[Link(_("替本人登记诉求"), url, "inbox", _("服务"), frequent=True)])
 
 
 def register() -> None:
     profile.register("voice", _build_profile)
-    profile.register_cases("voice", _find_open_cases)
+    profile.register_open_case_source("voice", _find_open_cases)

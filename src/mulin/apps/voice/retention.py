@@ -12,10 +12,10 @@ from mulin.apps.voice.models import Matter, Voice, VoiceLink, WeChatMessage
 from mulin.apps.voice.personal_data import release
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core.gate import SYSTEM
-from mulin.core.places.queries import in_villages
+from mulin.core.places.queries import build_village_filter
 from mulin.core.records import attachments, retention
 from mulin.core.records.models import Attachment
-from mulin.core.records.retention import Kept, before
+from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
 THIRTY_YEARS, TEN_YEARS = 10_958, 3_653
 _ENDED = (Voice.State.ANSWERED, Voice.State.REFERRED, Voice.State.WITHDRAWN)
@@ -23,7 +23,7 @@ _ENDED = (Voice.State.ANSWERED, Voice.State.REFERRED, Voice.State.WITHDRAWN)
 
 def _settled(now: datetime, days: int) -> QuerySet[Voice]:
     """Return the voices that ended more than `days` ago, on their own or with their last matter."""
-    cutoff = before(now, days)
+    cutoff = compute_retention_cutoff(now, days)
     links = VoiceLink.objects.filter(voice=OuterRef("pk"), undone_at=None)
     open_or_young = links.filter(~Q(matter__phase__in=[Phase.CLOSED, Phase.MERGED]) | Q(matter__closed_at__gte=cutoff))
     alone = Q(state__in=_ENDED, thread__changed_at__lt=cutoff)
@@ -37,7 +37,7 @@ def _due(now: datetime, days: int) -> QuerySet[Voice]:
         return _settled(now, days)
     # Petitions and village voices that were handled keep the statutory 30 years, even under a shorter local
     # period.
-    statutory = (Q(petition__isnull=False) | in_villages("place_path")) & ~Q(state=Voice.State.WITHDRAWN)
+    statutory = (Q(petition__isnull=False) | build_village_filter("place_path")) & ~Q(state=Voice.State.WITHDRAWN)
     return _settled(now, days).filter(~statutory | Q(pk__in=_settled(now, THIRTY_YEARS).values("pk")))
 
 
@@ -51,30 +51,32 @@ def _withdrawn_files(now: datetime, days: int) -> QuerySet[Attachment]:
     """Return the files of voices withdrawn more than `days` ago under whose number no matter was opened."""
     opened = Matter.objects.filter(thread=OuterRef("thread"))
     rows = Attachment.objects.filter(
-        ~Exists(opened), thread__voice__state=Voice.State.WITHDRAWN, thread__changed_at__lt=before(now, days)
+        ~Exists(opened),
+        thread__voice__state=Voice.State.WITHDRAWN,
+        thread__changed_at__lt=compute_retention_cutoff(now, days),
     )
     return rows.select_related("thread").order_by("pk")
 
 
 def _mistaken(now: datetime, days: int) -> QuerySet[Voice]:
     """Return the voices that were voided as mistakes more than `days` ago."""
-    rows = Voice.objects.filter(state=Voice.State.MISTAKE, thread__changed_at__lt=before(now, days))
+    rows = Voice.objects.filter(state=Voice.State.MISTAKE, thread__changed_at__lt=compute_retention_cutoff(now, days))
     return rows.filter(words__shredded_at=None).select_related("thread", "words", "speaker").order_by("pk")
 
 
 def _drop(rows: Sequence[Attachment], now: datetime) -> int:
     for row in rows:
-        attachments.drop(row, by=SYSTEM, now=now)
+        attachments.delete_attachment(row, by=SYSTEM, now=now)
     return len(rows)
 
 
 def _wechat_messages(now: datetime, days: int) -> QuerySet[WeChatMessage]:
-    return WeChatMessage.objects.filter(at__lt=before(now, days)).order_by("pk")
+    return WeChatMessage.objects.filter(at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
 def register() -> None:
     retention.register(
-        Kept(
+        RetentionCategory(
             "voice.words",
             _("了结了的事里的原话"),
             THIRTY_YEARS,
@@ -88,7 +90,7 @@ def register() -> None:
         )
     )
     retention.register(
-        Kept(
+        RetentionCategory(
             "voice.mistakes",
             _("录入有误的反映里的原话"),
             30,
@@ -98,7 +100,7 @@ def register() -> None:
         )
     )
     retention.register(
-        Kept(
+        RetentionCategory(
             "voice.files",
             _("收回了的反映带的照片"),
             30,
@@ -108,4 +110,6 @@ def register() -> None:
         )
     )
     source = _("只用来记住发消息的人在哪个社区；一年是本地定的")
-    retention.register(Kept("voice.wechat", _("公众号的收信记录"), 365, source, _wechat_messages, retention.delete))
+    retention.register(
+        RetentionCategory("voice.wechat", _("公众号的收信记录"), 365, source, _wechat_messages, retention.delete_rows)
+    )

@@ -12,10 +12,10 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import Correction, Matter, Voice
 from mulin.core.gate import Viewer
-from mulin.core.places.queries import community_path
+from mulin.core.places.queries import get_community_path
 from mulin.core.records import sealed, search
 from mulin.core.records.models import Sealed
-from mulin.core.records.search import Kind, Text
+from mulin.core.records.search import SearchKind, SearchText
 
 VOICE, MATTER = "voice", "matter"
 INSIDE = 2  # parts of the path of a community: the street's, and its own
@@ -28,16 +28,18 @@ def said(*parts: str) -> str:
 
 def marks_of(path: str) -> list[str]:
     """Return the search tag of the community in which a place lies."""
-    return [community_path(path)]
+    return [get_community_path(path)]
 
 
 def marks_for(viewer: Viewer, verb: str) -> list[str]:
     """Return the tags of the communities where the viewer holds a permission; none if held above community level."""
     paths = [grant.path for grant in viewer.grants if grant.verb == verb]
-    return [] if any(path.count("/") < INSIDE for path in paths) else sorted({community_path(path) for path in paths})
+    return (
+        [] if any(path.count("/") < INSIDE for path in paths) else sorted({get_community_path(path) for path in paths})
+    )
 
 
-def _voices(keys: Sequence[int] | None) -> Iterator[Text]:
+def _voices(keys: Sequence[int] | None) -> Iterator[SearchText]:
     rows = Voice.objects.exclude(state=Voice.State.MISTAKE).order_by("pk")
     added = Correction.objects.exclude(words__text="").order_by("pk")
     if keys is not None:
@@ -48,15 +50,15 @@ def _voices(keys: Sequence[int] | None) -> Iterator[Text]:
     shown = rows.values_list("pk", "words__text", "where", "place_path")
     for pk, text, where, path in shown.iterator(chunk_size=2000):
         if whole := said(text, where, *later.get(pk, ())):
-            yield Text(pk, whole, marks_of(path))
+            yield SearchText(pk, whole, marks_of(path))
 
 
-def matter_text(matter: Matter) -> Text:
+def matter_text(matter: Matter) -> SearchText:
     """Return a matter's text and tags for the search index."""
-    return Text(matter.pk, said(matter.title, matter.description, matter.where), marks_of(matter.place_path))
+    return SearchText(matter.pk, said(matter.title, matter.description, matter.where), marks_of(matter.place_path))
 
 
-def _matters(keys: Sequence[int] | None) -> Iterator[Text]:
+def _matters(keys: Sequence[int] | None) -> Iterator[SearchText]:
     rows = Matter.objects.order_by("pk").only("title", "description", "where", "place_path")
     rows = rows if keys is None else rows.filter(pk__in=keys)
     yield from map(matter_text, rows.iterator(chunk_size=2000))
@@ -65,12 +67,12 @@ def _matters(keys: Sequence[int] | None) -> Iterator[Text]:
 def _shredded(row: Sealed) -> None:
     """Reindex the voices of a shredded text, so that search no longer finds it."""
     voices = Voice.objects.filter(Q(words=row) | Q(corrections__words=row))
-    search.refresh(VOICE, list(voices.values_list("pk", flat=True).distinct()))
+    search.refresh_search_index(VOICE, list(voices.values_list("pk", flat=True).distinct()))
 
 
 def register() -> None:
     """Register voices and matters with the search index, and reindex them when text is shredded."""
     spoken = ("words__text", "where", "corrections__words__text")
-    search.register(Kind(VOICE, _("诉求"), Voice.objects.count, _voices, spoken))
-    search.register(Kind(MATTER, _("事项"), Matter.objects.count, _matters, ("title", "description", "where")))
+    search.register(SearchKind(VOICE, _("诉求"), Voice.objects.count, _voices, spoken))
+    search.register(SearchKind(MATTER, _("事项"), Matter.objects.count, _matters, ("title", "description", "where")))
     sealed.register_erasure_listener(_shredded)

@@ -10,8 +10,8 @@ from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.matters import last_moment
 from mulin.apps.voice.queries.step import get_status
-from mulin.core.places.queries import community_title
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import get_community_title
+from mulin.core.records.days import to_local_date
 
 
 def matter_table(rows: QuerySet[Matter]) -> Iterator[tuple[object, ...]]:
@@ -31,8 +31,8 @@ def matter_table(rows: QuerySet[Matter]) -> Iterator[tuple[object, ...]]:
         "几位反映人",
     )
     for row in rows.select_related("thread", "holder").iterator(chunk_size=500):
-        home, far = community_title(row.place_path), get_status(row.phase, row.outcome).label
-        due, opened = last_moment(row.due_at), local_day(row.opened_at)
+        home, far = get_community_title(row.place_path), get_status(row.phase, row.outcome).label
+        due, opened = last_moment(row.due_at), to_local_date(row.opened_at)
         what = row.thread.number, row.title, row.description, categories.name(row.category)
         yield *what, home, far, due, row.holder.name, row.round, row.voice_count, opened, row.speaker_count
 
@@ -47,9 +47,9 @@ def promise_table(rows: QuerySet[Matter]) -> Iterator[tuple[object, ...]]:
     promised = Commitment.objects.filter(matter__in=rows.order_by().values("pk"))
     for row in promised.select_related("matter__thread", "owner").order_by("due_on", "pk").iterator(chunk_size=500):
         far = "已办结" if row.delivered_at else "已终止" if row.dropped_at else "办理中"
-        done = local_day(row.delivered_at) if row.delivered_at else ""
-        what = row.matter.thread.number, row.matter.title, community_title(row.matter.place_path)
-        days = local_day(row.promised_at), row.due_on
+        done = to_local_date(row.delivered_at) if row.delivered_at else ""
+        what = row.matter.thread.number, row.matter.title, get_community_title(row.matter.place_path)
+        days = to_local_date(row.promised_at), row.due_on
         yield *what, row.owner.name, row.what, *days, far, done, row.first_on or "", row.wanted_on or ""
 
 
@@ -57,7 +57,7 @@ def waiting_table(rows: QuerySet[Voice]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per waiting voice; its number identifies it if the file is imported again."""
     yield "台账号", "时限", "什么时候说的", "社区", "在哪里", "说了什么", "来路"
     for row in rows.defer(None).iterator(chunk_size=500):
-        where = community_title(row.place_path), ("" if row.confidential else row.where) or row.place.title
+        where = get_community_title(row.place_path), ("" if row.confidential else row.where) or row.place.title
         yield (
             row.thread.number,
             row.due_at,
@@ -73,4 +73,4 @@ def call_table(rows: QuerySet[Voice]) -> Iterator[tuple[object, ...]]:
     yield "台账号", "谁说的", "社区", "哪里", "什么事"
     for row in rows.iterator(chunk_size=500):
         who = row.listed_name
-        yield row.thread.number, who, community_title(row.place_path), row.place.title, row.about  # type: ignore[attr-defined]
+        yield row.thread.number, who, get_community_title(row.place_path), row.place.title, row.about  # type: ignore[attr-defined]

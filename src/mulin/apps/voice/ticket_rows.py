@@ -15,8 +15,8 @@ from mulin.apps.voice.queries.tickets import Reply, build_replies, list_tickets
 from mulin.apps.voice.rules.clock import last_day
 from mulin.apps.voice.rules.tickets import normalise_ticket
 from mulin.core import row_sources
-from mulin.core.places.queries import community_title
-from mulin.core.records.days import end_of, local_day, midnight
+from mulin.core.places.queries import get_community_title
+from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 from mulin.core.row_sources import RowQuery, RowSource, SourceColumn, SourceRow
 
 
@@ -56,7 +56,7 @@ COLUMNS = (
 
 
 def _to_day(moment: datetime | None) -> date | None:
-    return local_day(moment) if moment else None
+    return to_local_date(moment) if moment else None
 
 
 def _build_row(reply: Reply) -> SourceRow:
@@ -64,13 +64,13 @@ def _build_row(reply: Reply) -> SourceRow:
     category = matter.category if matter else voice.category
     values: dict[str, row_sources.Value] = {
         "ticket": voice.ticket,
-        "heard": local_day(voice.heard_at),
+        "heard": to_local_date(voice.heard_at),
         "handed": _to_day(voice.handed_at),
         "due": last_day(voice.ticket_due_at) if voice.ticket_due_at else None,
         "words": voice.mask_confidential_caller(voice.words.text) or None,
         "caller": voice.speaker_label,
         "confidential": voice.confidential,
-        "community": community_title(voice.place_path),
+        "community": get_community_title(voice.place_path),
         "where": (matter.where if matter else "") if voice.confidential else voice.where,
         "category": categories.name(category) if category else None,
         "unit": matter.holder.name if matter else None,
@@ -92,7 +92,7 @@ def list_rows(query: RowQuery) -> list[SourceRow]:
     rows = list_tickets(query.viewer).filter(place_path__startswith=query.path)
     rows = rows.alias(came=Coalesce("handed_at", "heard_at")).order_by("came", "pk")
     if query.keys is None:
-        voices = list(rows.filter(came__gte=midnight(query.first_day), came__lt=end_of(query.last_day)))
+        voices = list(rows.filter(came__gte=start_of_day(query.first_day), came__lt=end_of_day(query.last_day)))
     else:
         wanted = rows.alias(upper=Upper("ticket")).filter(
             upper__in={normalise_ticket(key).upper() for key in query.keys}

@@ -15,52 +15,52 @@ from mulin.apps.voice.queries.petitions import HANDLE
 from mulin.apps.voice.rules import petition
 from mulin.core import gate
 from mulin.core.records.day_corrections import (
-    Source,
+    CorrectableDate,
+    CorrectableDateSource,
     Text,
-    TypedDay,
-    list_entry_days,
+    list_entry_dates,
     register,
-    write_correction,
+    write_date_correction_entry,
 )
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import Writer, lines_of
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import RegisterWriter, load_thread_entries
 
 HEARD: dict[str, tuple[str, Text]] = {"heard": ("heard_at", _("反映日期"))}
 
 
-def _list_heard(voice: Voice) -> list[TypedDay]:
+def _list_heard(voice: Voice) -> list[CorrectableDate]:
     """Return a voice's heard date as correctable, unless the resident submitted the voice directly."""
     typed = voice.by_another_hand and voice.state not in Voice.GONE
-    return list(list_entry_days(lines_of(voice.thread), HEARD)) if typed else []
+    return list(list_entry_dates(load_thread_entries(voice.thread), HEARD)) if typed else []
 
 
-def _follow_voice(voice: Voice, _was: Mapping[str, Any], writer: Writer) -> None:
+def _follow_voice(voice: Voice, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     heard = next(line for line in writer.list_thread_entries(voice.thread) if line.verb == "heard")
     voice.heard_at = clean_moment(datetime.fromisoformat(heard.payload["heard_at"]), writer.now)
     voice.save(update_fields=["heard_at"])
 
 
-def _list_petition_days(row: Petition) -> list[TypedDay]:
-    served = list_entry_days(lines_of(row.voice.thread), {petition.SERVED: ("on", _("送达日期"))})
+def _list_petition_days(row: Petition) -> list[CorrectableDate]:
+    served = list_entry_dates(load_thread_entries(row.voice.thread), {petition.SERVED: ("on", _("送达日期"))})
     return [*_list_heard(row.voice), *served]
 
 
-def _follow_petition(row: Petition, was: Mapping[str, Any], writer: Writer) -> None:
+def _follow_petition(row: Petition, was: Mapping[str, Any], writer: RegisterWriter) -> None:
     """Recompute a petition's dates after a correction; its deadlines count from the day it was heard."""
     voice = row.voice
     _follow_voice(voice, was, writer)
-    for day in list_entry_days(lines_of(voice.thread), {petition.RECEIVED: ("on", _("收到日期"))}):
-        if day.value != local_day(voice.heard_at):
-            write_correction(writer, voice.thread, day, local_day(voice.heard_at))
+    for day in list_entry_dates(load_thread_entries(voice.thread), {petition.RECEIVED: ("on", _("收到日期"))}):
+        if day.value != to_local_date(voice.heard_at):
+            write_date_correction_entry(writer, voice.thread, day, to_local_date(voice.heard_at))
     row.due_on = petition.fold(writer.list_thread_entries(voice.thread)).due_on
     row.save(update_fields=["due_on"])
 
 
 register(
     Voice,
-    Source(
+    CorrectableDateSource(
         # A complaint may be about the community, so its day is the office's to correct.
-        may_correct=lambda voice, by: gate.may(by, "voice.record", voice) and not hasattr(voice, "petition"),
+        may_correct=lambda voice, by: gate.has_permission(by, "voice.record", voice) and not hasattr(voice, "petition"),
         list_days=_list_heard,
         follow=_follow_voice,
         note=_("统计按更正后的日期算；办理时限从登记时算起，不变。"),
@@ -69,8 +69,8 @@ register(
 )
 register(
     Petition,
-    Source(
-        may_correct=lambda row, by: gate.may(by, HANDLE, row),
+    CorrectableDateSource(
+        may_correct=lambda row, by: gate.has_permission(by, HANDLE, row),
         list_days=_list_petition_days,
         follow=_follow_petition,
         note=_("告知期限和复查期限随之重新计算。"),

@@ -28,24 +28,24 @@ class AccessConfig(AppConfig):
             retention,
             sessions,
         )
-        from mulin.core.access.actions.looks import record_looks  # noqa: PLC0415
+        from mulin.core.access.actions.looks import write_access_log_rows  # noqa: PLC0415
         from mulin.core.people import access_log, search  # noqa: PLC0415
         from mulin.core.people import entry_text as people_entry_text  # noqa: PLC0415
         from mulin.core.records import appendonly  # noqa: PLC0415
         from mulin.core.records import entry_text as records_entry_text  # noqa: PLC0415
 
-        policies.register()
-        personal_data.register()
-        merging.register()
-        profile.register()
-        grid_workers.register()
-        retention.register()
+        policies.register_policies()
+        personal_data.register_personal_data()
+        merging.register_merging()
+        profile.register_profile_section()
+        grid_workers.register_tasks()
+        retention.register_retention()
         appendonly.register_append_only_model(models.Look, gone=models.LookTombstone)
         appendonly.register_append_only_model(models.LookSeal)
         appendonly.register_append_only_model(models.LookTombstone)
-        checks.register_own()
-        records_entry_text.register(("access",), entry_text.tell)
-        access_log.register(record_looks)
-        search.register_number_lookup(self.label, queries.holder)
-        people_entry_text.register_name_lookup(self.label, naming.names)
-        user_logged_in.connect(sessions.begin)
+        checks.register_checks()
+        records_entry_text.register(("access",), entry_text.describe_access_entry)
+        access_log.register(write_access_log_rows)
+        search.register_number_lookup(self.label, queries.find_card_holder_id)
+        people_entry_text.register_name_lookup(self.label, naming.get_public_actor_names)
+        user_logged_in.connect(sessions.on_user_logged_in)

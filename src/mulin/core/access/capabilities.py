@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-VERBS: dict[str, str | Promise] = {
+PERMISSIONS: dict[str, str | Promise] = {
     "voice.record": _("登记诉求和随手记"),
     "voice.read": _("看原话和办理情况"),
     "voice.judge": _("登记回访"),

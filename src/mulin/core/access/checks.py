@@ -8,18 +8,18 @@ from datetime import datetime
 
 from mulin import canon
 from mulin.core.access.actions.acts import KIND
-from mulin.core.access.actions.looks import CHAIN, LEAST, digest, seal_text
-from mulin.core.access.actions.roles import grant_refs
+from mulin.core.access.actions.looks import CHAIN, MINIMUM_RETENTION, build_seal_text, hash_access_log_rows
+from mulin.core.access.actions.roles import build_grant_payload
 from mulin.core.access.models import Look, LookSeal, RoleGrant
 from mulin.core.records.checks import Check, Finding, register
 from mulin.core.records.models import Chain, Day, Entry
 
 
-def _looks() -> Iterator[int | Finding]:
+def _verify_access_log() -> Iterator[int | Finding]:
     """Verify each seal against its rows, the chain from its start, and the chain heads stored with each day."""
     head, seq, last_id = canon.GENESIS, 0, 0
     heads = {0: canon.GENESIS}
-    removed = _removed()
+    removed = _load_seal_deletion_times()
     for seal in LookSeal.objects.select_related("tombstone").order_by("seq").iterator():
         where = f"查看记录 {seal.hour:%Y-%m-%d %H}"
         seq += 1
@@ -27,12 +27,12 @@ def _looks() -> Iterator[int | Finding]:
             yield Finding(where, f"第 {seal.seq} 次封存接不上前一次")
             seq = seal.seq
         rows = Look.objects.filter(pk__gt=last_id, pk__lte=seal.last_id).order_by("pk")
-        count, looks = digest(rows.iterator(chunk_size=2000))
+        count, looks = hash_access_log_rows(rows.iterator(chunk_size=2000))
         tomb = getattr(seal, "tombstone", None)
         if tomb is not None:
-            yield from _buried(seal, where, still=count, removed=removed.get(seal.seq))
+            yield from _verify_tombstone(seal, where, still=count, removed=removed.get(seal.seq))
             count, looks = seal.count, tomb.looks
-        text = seal_text(seq=seal.seq, hour=seal.hour, last_id=seal.last_id, count=seal.count, looks=looks)
+        text = build_seal_text(seq=seal.seq, hour=seal.hour, last_id=seal.last_id, count=seal.count, looks=looks)
         if count != seal.count:
             yield Finding(where, f"这一小时封存时有 {seal.count} 条查看记录，现在有 {count} 条")
         elif canon.link(seal.previous, text) != seal.hash:
@@ -49,17 +49,17 @@ def _looks() -> Iterator[int | Finding]:
             yield Finding(day.date.isoformat(), f"{day.date} 封存的查看记录，如今已不是原样")
 
 
-def _buried(seal: LookSeal, where: str, *, still: int, removed: datetime | None) -> Iterator[Finding]:
+def _verify_tombstone(seal: LookSeal, where: str, *, still: int, removed: datetime | None) -> Iterator[Finding]:
     """Yield a finding if a tombstone's rows still exist, or were deleted without an entry or too early."""
     if still:
         yield Finding(where, "这一小时的查看记录已声明到期删除，却还在")
     if removed is None:
         yield Finding(where, "这一小时的查看记录不在了，台账里没有到期删除的记录")
-    elif removed < seal.hour + LEAST:
+    elif removed < seal.hour + MINIMUM_RETENTION:
         yield Finding(where, "这一小时的查看记录没有留够六个月就删了")
 
 
-def _removed() -> dict[int, datetime]:
+def _load_seal_deletion_times() -> dict[int, datetime]:
     """Return when each seal's access log rows were deleted, according to the register."""
     told: dict[int, datetime] = {}
     acts = Entry.objects.filter(thread__kind=KIND, verb="looks.expired").order_by("seq")
@@ -69,7 +69,7 @@ def _removed() -> dict[int, datetime]:
     return told
 
 
-def _grants() -> Iterator[int | Finding]:
+def _verify_role_grants() -> Iterator[int | Finding]:
     """Verify that the role grants in the table are exactly those recorded in the register."""
     told: dict[str, dict[str, str]] = {}
     ended: set[str] = set()
@@ -85,7 +85,7 @@ def _grants() -> Iterator[int | Finding]:
         where = f"{grant.login.username} {grant.role}"
         if said is None:
             yield Finding(where, "这项授权在台账里没有记录")
-        elif said != grant_refs(grant):
+        elif said != build_grant_payload(grant):
             yield Finding(where, "这项授权和台账里记的不一样")
         elif (grant.ended_at is not None) != (str(grant.uuid) in ended):
             yield Finding(where, "这项授权是否结束，和台账里记的不一样")
@@ -94,6 +94,6 @@ def _grants() -> Iterator[int | Finding]:
         yield Finding(name, "台账里有这项授权，表里却没有了")
 
 
-def register_own() -> None:
-    register(Check("查看记录链", Look.objects.count, _looks))
-    register(Check("授权", RoleGrant.objects.count, _grants))
+def register_checks() -> None:
+    register(Check("查看记录链", Look.objects.count, _verify_access_log))
+    register(Check("授权", RoleGrant.objects.count, _verify_role_grants))

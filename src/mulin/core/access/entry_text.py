@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 
-_TELL = {
+_SENTENCES = {
     "card.issued": _("发了一张邻里卡"),
     "card.revoked": _("作废了一张邻里卡"),
     "card.unlocked": _("解开了一张锁住的邻里卡"),
@@ -26,6 +26,6 @@ _TELL = {
 }
 
 
-def tell(line: Line) -> tuple[str, str]:
+def describe_access_entry(line: EntryData) -> tuple[str, str]:
     """Return the sentence for a register entry about logins, roles or cards, with an empty detail text."""
-    return str(_TELL[line.verb]), ""
+    return str(_SENTENCES[line.verb]), ""

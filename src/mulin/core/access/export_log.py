@@ -9,8 +9,8 @@ from django.core.exceptions import ImproperlyConfigured
 from django.http.response import HttpResponseBase
 from django.utils import timezone
 
-from mulin.core.access.actions.looks import record_looks
-from mulin.core.exports import NOBODY, disclosure_of
+from mulin.core.access.actions.looks import write_access_log_rows
+from mulin.core.exports import NOBODY, find_disclosure
 from mulin.core.pages import Request
 
 DOCUMENTS = ("application/pdf", "application/zip", "application/vnd.", "text/csv")  # beginnings of content types
@@ -31,13 +31,13 @@ class ExportLogMiddleware:
         response = self.get_response(request)
         if response.status_code != HTTPStatus.OK:
             return response
-        declared = disclosure_of(response)
+        declared = find_disclosure(response)
         if declared is None:
             if _is_download(response):
                 raise ImproperlyConfigured("A download must declare whom it names; see mulin.core.exports.")
         # Whoever is not signed in gets personal data only with a slip, which makes it her own.
         elif declared is not NOBODY and request.method != "HEAD" and request.viewer.ref:
-            record_looks(
+            write_access_log_rows(
                 subjects=dict.fromkeys(filter(None, declared.people)),
                 field=declared.field,
                 purpose=declared.purpose,

@@ -13,21 +13,21 @@ from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import ApiKey, Login, RoleGrant
 from mulin.core.fields import DayField, TokenField
 from mulin.core.groups.models import Group
-from mulin.core.places.choosing import WithPlaces
+from mulin.core.places.choosing import PlaceChoicesMixin
 from mulin.core.places.models import Place
 
 
-def _digits(**more: str) -> forms.TextInput:
+def _build_digits_input(**more: str) -> forms.TextInput:
     return forms.TextInput(attrs={"inputmode": "numeric", "autocomplete": "off", "class": "digits", **more})
 
 
-class OnceForm(forms.Form):
+class IdempotentForm(forms.Form):
     """A form with a form token, so that a repeated submission acts only once."""
 
     key = TokenField()
 
 
-class ResidentForm(forms.Form):
+class ResidentLinkForm(forms.Form):
     """The form that links a staff login to a resident record."""
 
     resident = forms.CharField(
@@ -38,13 +38,13 @@ class ResidentForm(forms.Form):
     )
 
 
-class OnwardForm(forms.Form):
+class NextUrlForm(forms.Form):
     """A form with a hidden `next` URL to redirect to afterwards."""
 
     next = forms.CharField(widget=forms.HiddenInput, required=False, max_length=500)
 
 
-class PasswordForm(OnwardForm):
+class PasswordSignInForm(NextUrlForm):
     """The sign-in form with username and password."""
 
     username = forms.CharField(
@@ -97,15 +97,17 @@ class ChangePasswordForm(NewPasswordForm):
     field_order = ["old", "password", "again"]
 
 
-class CodeForm(forms.Form):
+class SecondFactorCodeForm(forms.Form):
     """The form for the six-digit TOTP code."""
 
     code = forms.CharField(
-        label=_("手机上的六位数字"), max_length=20, widget=_digits(autocomplete="one-time-code", autofocus="autofocus")
+        label=_("手机上的六位数字"),
+        max_length=20,
+        widget=_build_digits_input(autocomplete="one-time-code", autofocus="autofocus"),
     )
 
 
-class CardForm(OnwardForm):
+class CardSignInForm(NextUrlForm):
     """The sign-in form with card number and PIN; the number is left out if the QR code was scanned."""
 
     number = forms.CharField(
@@ -127,7 +129,7 @@ class CardForm(OnwardForm):
             del self.fields["number"]
 
 
-class IssueCardForm(OnceForm):
+class IssueCardForm(IdempotentForm):
     """The form that issues a neighbour card, with an optional PIN chosen by the resident."""
 
     pin = forms.CharField(
@@ -135,11 +137,11 @@ class IssueCardForm(OnceForm):
         help_text=_("可以空着，由电脑抽一个。不要用生日、连号。"),
         required=False,
         max_length=20,
-        widget=_digits(),
+        widget=_build_digits_input(),
     )
 
 
-class _LoginForm(OnceForm):
+class _LoginForm(IdempotentForm):
     display_name = forms.CharField(label=_("姓名"), max_length=120)
     username = forms.CharField(
         label=_("登录名"),
@@ -149,7 +151,7 @@ class _LoginForm(OnceForm):
     )
 
 
-class StaffForm(WithPlaces, _LoginForm):
+class StaffLoginForm(PlaceChoicesMixin, _LoginForm):
     """The form that creates a staff login with a place and a role."""
 
     place = forms.ModelChoiceField(
@@ -159,7 +161,7 @@ class StaffForm(WithPlaces, _LoginForm):
     field_order = ["display_name", "username", "place", "role"]
 
 
-class KeyForm(OnceForm):
+class ApiKeyForm(IdempotentForm):
     """The form that creates an API key for a program."""
 
     name = forms.CharField(
@@ -171,7 +173,7 @@ class KeyForm(OnceForm):
     field_order = ["name", "scope"]
 
 
-class UnitForm(_LoginForm):
+class UnitLoginForm(_LoginForm):
     """The form that creates a login for a member of a unit."""
 
     group = forms.ModelChoiceField(
@@ -184,7 +186,7 @@ class UnitForm(_LoginForm):
         self.fields["group"].queryset = groups  # type: ignore[attr-defined]
 
 
-class GrantForm(WithPlaces, OnceForm):
+class RoleGrantForm(PlaceChoicesMixin, IdempotentForm):
     """The form that grants a role for a place."""
 
     role = forms.ChoiceField(label=_("角色"), choices=[(role.code, role.name) for role in ROLES.values()])
@@ -194,7 +196,7 @@ class GrantForm(WithPlaces, OnceForm):
     ends_on = DayField(label=_("到哪一天为止"), required=False)
 
 
-class AwayForm(forms.Form):
+class StandInForm(forms.Form):
     """The form that names a stand-in for one of a worker's roles, with the dates."""
 
     grant = forms.ModelChoiceField(

@@ -17,21 +17,25 @@ from mulin.core.access.models import Login, RoleGrant
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Grid
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 MANAGE, WORK = "places.edit", "people.edit"
 PREFIX = "login:"
 
 
-def _select_grants(today: date) -> QuerySet[RoleGrant]:
+def _list_grid_worker_grants(today: date) -> QuerySet[RoleGrant]:
     roles = [code for code, role in ROLES.items() if WORK in role.verbs]
     return RoleGrant.objects.current(today).filter(role__in=roles, login__kind=Login.Kind.STAFF, login__is_active=True)
 
 
-def list_candidates(paths: Iterable[str], today: date) -> dict[str, dict[str, str]]:
+def list_grid_worker_candidates(paths: Iterable[str], today: date) -> dict[str, dict[str, str]]:
     """Return each community's current workers as names by reference, its own staff before the office's."""
     wanted, found = set(paths), defaultdict[str, dict[str, str]](dict)
-    rows = _select_grants(today).values_list("place__path", "login__uuid", "login__display_name") if wanted else []
+    rows = (
+        _list_grid_worker_grants(today).values_list("place__path", "login__uuid", "login__display_name")
+        if wanted
+        else []
+    )
     for at, login, name in sorted(rows, key=lambda row: (-len(row[0]), row[2], row[1])):
         for path in wanted:
             if path.startswith(at):
@@ -39,10 +43,10 @@ def list_candidates(paths: Iterable[str], today: date) -> dict[str, dict[str, st
     return found
 
 
-def name_workers(grids: Iterable[Grid], today: date) -> dict[int, str]:
+def get_grid_worker_names(grids: Iterable[Grid], today: date) -> dict[int, str]:
     """Return each grid's worker's name by grid primary key, omitting those who no longer work there."""
     staffed = [grid for grid in grids if grid.worker]
-    candidates = list_candidates((grid.place_path for grid in staffed), today)
+    candidates = list_grid_worker_candidates((grid.place_path for grid in staffed), today)
     return {grid.pk: name for grid in staffed if (name := candidates[grid.place_path].get(grid.worker))}
 
 
@@ -51,9 +55,9 @@ def _strip_dashes(text: Func) -> Replace:
     return Replace(text, Value("-"), Value(""), output_field=TextField())
 
 
-def _select_abandoned(viewer: Viewer, now: datetime) -> QuerySet[Grid]:
-    today = local_day(now)
-    grants = _select_grants(today).alias(
+def _list_grids_whose_worker_left(viewer: Viewer, now: datetime) -> QuerySet[Grid]:
+    today = to_local_date(now)
+    grants = _list_grid_worker_grants(today).alias(
         who=_strip_dashes(Cast("login__uuid", TextField())), home=Cast(OuterRef("place_path"), TextField())
     )
     hers = grants.filter(who=OuterRef("who"), home__startswith=Cast("place__path", TextField()))
@@ -61,14 +65,14 @@ def _select_abandoned(viewer: Viewer, now: datetime) -> QuerySet[Grid]:
     return rows.annotate(who=_strip_dashes(Substr("worker", len(PREFIX) + 1)), today=Value(today)).filter(~Exists(hers))
 
 
-def register() -> None:
+def register_tasks() -> None:
     """Register the task of finding a grid a new worker."""
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="grids.worker",
             title=_("另定网格员"),
             verb=MANAGE,
-            rows=_select_abandoned,
+            rows=_list_grids_whose_worker_left,
             day="today",
             text="name",
             key="uuid",

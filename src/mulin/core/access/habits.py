@@ -38,32 +38,32 @@ ROWS = ("1234567890", "qwertyuiop", "asdfghjkl", "zxcvbnm", "1qaz2wsx3edc4rfv5tg
 _EDGE = re.compile(r"^[\W\d_]+|[\W\d_]+$")
 
 
-def _plain(password: str) -> str:
+def _normalize_password(password: str) -> str:
     return "".join(unicodedata.normalize("NFKC", password).casefold().split())
 
 
-def is_habit(password: str) -> bool:
+def is_predictable_password(password: str) -> bool:
     """Return whether a password is only digits, a short repetition, keyboard runs or a common phrase.
 
-    >>> [is_habit(text) for text in ("13800001234", "abab abab ab", "1qaz2wsx3edc", "好好学习天天向上！")]
+    >>> [is_predictable_password(text) for text in ("13800001234", "abab abab ab", "1qaz2wsx3edc", "好好学习天天向上！")]
     [True, True, True, True]
-    >>> [is_habit(text) for text in ("三楼的猫爱吃鱼干和月饼", "correct horse battery", "7K3Q-9XHB-2M4P-WT6R")]
+    >>> [is_predictable_password(text) for text in ("三楼的猫爱吃鱼干和月饼", "correct horse battery", "7K3Q-9XHB-2M4P-WT6R")]
     [False, False, False]
     """
-    text = _plain(password)
+    text = _normalize_password(password)
     if not text or text.isdigit() or len(set(text)) < 4:
         return True
     bare = re.sub(r"[\W_]", "", text)
     unit = (bare + bare).find(bare, 1)  # the length after which it repeats itself
     if 0 < unit <= len(bare) // 2 and unit <= 6:
         return True
-    if any(bare in row * 2 or bare in row[::-1] * 2 for row in ROWS) or _of_runs(bare):
+    if any(bare in row * 2 or bare in row[::-1] * 2 for row in ROWS) or _consists_of_keyboard_runs(bare):
         return True
     core = _EDGE.sub("", text)
     return core in PHRASES or re.sub(r"[\d\W_]", "", core) in PHRASES
 
 
-def _of_runs(text: str) -> bool:
+def _consists_of_keyboard_runs(text: str) -> bool:
     """Return whether a text is made only of runs of three or more adjacent keys, such as qwe123asd456."""
     rows = [*ROWS, *(row[::-1] for row in ROWS)]
     at = 0
@@ -77,7 +77,7 @@ def _of_runs(text: str) -> bool:
     return True
 
 
-class HabitValidator:
+class PredictablePasswordValidator:
     """A Django password validator that rejects predictable patterns and common Chinese phrases."""
 
     def validate(self, password: str, user: Login | None = None) -> None:  # noqa: ARG002 - Django's signature
@@ -88,7 +88,7 @@ class HabitValidator:
         ValidationError
             Many people have this password, or one made like it.
         """
-        if is_habit(password):
+        if is_predictable_password(password):
             raise ValidationError(_("这样的密码很多人都在用，一猜就中。请写一句只有您知道的话。"))
 
     def get_help_text(self) -> str:

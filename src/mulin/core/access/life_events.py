@@ -13,20 +13,29 @@ from mulin.core.access.models import Card, Login
 from mulin.core.access.refusals import LastSteward
 from mulin.core.gate import SYSTEM
 from mulin.core.people import life_events
-from mulin.core.people.life_events import Back, Departing, Gone, Link, Merged, Part, Undoing, ends
+from mulin.core.people.life_events import (
+    DepartureContext,
+    DepartureUndoContext,
+    LifeEventHandlers,
+    OnDeparture,
+    OnMerge,
+    OnUndo,
+    PersonLink,
+    build_ending_link,
+)
 
 
-def _find_cards(_now: datetime) -> QuerySet[Card]:
+def _list_active_cards(_now: datetime) -> QuerySet[Card]:
     return Card.objects.filter(revoked_at=None)
 
 
-def _find_resident_logins(_now: datetime) -> QuerySet[Login]:
+def _list_active_resident_logins(_now: datetime) -> QuerySet[Login]:
     return Login.objects.filter(kind=Login.Kind.RESIDENT, is_active=True)
 
 
-def _end(work: Departing) -> None:
-    work.update_rows(_find_cards(work.now).filter(person=work.person), revoked_at=work.now)
-    own = _find_resident_logins(work.now).filter(person=work.person)
+def _end_cards_and_logins(work: DepartureContext) -> None:
+    work.update_rows(_list_active_cards(work.now).filter(person=work.person), revoked_at=work.now)
+    own = _list_active_resident_logins(work.now).filter(person=work.person)
     for login in own:
         end_sessions(login)
     work.update_rows(own, is_active=False)
@@ -47,7 +56,7 @@ def _end(work: Departing) -> None:
         )
 
 
-def _undo(work: Undoing) -> None:
+def _restore_cards_and_logins(work: DepartureUndoContext) -> None:
     work.put_back()
     for login in Login.objects.filter(pk__in=work.notes).order_by("pk"):
         enable_login(login, by=SYSTEM, now=work.now)
@@ -55,22 +64,24 @@ def _undo(work: Undoing) -> None:
 
 life_events.register(
     "access",
-    Part(
+    LifeEventHandlers(
         links=(
-            ends("access.Card.person", "it works again when she is back", _find_cards),
-            ends("access.Login.person", "her sessions end with it", _find_resident_logins, Merged.ONE),
-            Link(
+            build_ending_link("access.Card.person", "it works again when she is back", _list_active_cards),
+            build_ending_link(
+                "access.Login.person", "her sessions end with it", _list_active_resident_logins, OnMerge.ONE
+            ),
+            PersonLink(
                 key="access.Login.resident",
-                left=Gone.STAYS,
-                died=Gone.ENDS,
-                back=Back.RESTORED,
-                merged=Merged.MOVES,
+                left=OnDeparture.STAYS,
+                died=OnDeparture.ENDS,
+                back=OnUndo.RESTORED,
+                merged=OnMerge.MOVES,
                 why="moving house ends no employment, so a steward is asked; the last steward's account stays open",
                 running=lambda _now: Login.objects.filter(is_active=True).exclude(role_grants__role="steward"),
             ),
         ),
-        end=_end,
-        undo=_undo,
+        end=_end_cards_and_logins,
+        undo=_restore_cards_and_logins,
         returns=True,
     ),
 )

@@ -12,20 +12,20 @@ from mulin.core.access import tokens
 from mulin.core.access.models import Attempt
 
 
-def _stored(bucket: str) -> str:
+def _build_bucket_key(bucket: str) -> str:
     """Return a bucket's stored name: its kind in clear and its subject as a MAC, so no name or IP is kept."""
     kind, _, whom = bucket.partition(":")
-    return f"{kind[:40]}:{tokens.mac('bucket', whom)}"
+    return f"{kind[:40]}:{tokens.compute_mac('bucket', whom)}"
 
 
-def hit(bucket: str, *, limit: int, window: timedelta, now: datetime) -> bool:
+def consume_attempt(bucket: str, *, limit: int, window: timedelta, now: datetime) -> bool:
     """Count one attempt against a rate limit, and return whether it is allowed.
 
     Exactly `limit` attempts pass in a window, however many processes ask. `bucket` is "kind:subject", such as
     "card:203.0.113.7". The window opens with the first attempt. Call this outside a transaction: a rollback
     would undo the count. Writes no register entry.
     """
-    name = _stored(bucket)
+    name = _build_bucket_key(bucket)
     over = Q(window_ends_at__lte=now)
     rows = Attempt.objects.filter(Q(bucket=name) & (over | Q(count__lt=limit)))
     # one statement: the database decides it row by row, also for two processes at the same time
@@ -44,23 +44,23 @@ def hit(bucket: str, *, limit: int, window: timedelta, now: datetime) -> bool:
     return bool(rows.update(**changes))
 
 
-def give_back(bucket: str) -> None:
+def refund_attempt(bucket: str) -> None:
     """Take a successful attempt off a rate limit's count: many neighbours may share one IP address."""
-    Attempt.objects.filter(bucket=_stored(bucket), count__gt=0).update(count=F("count") - 1)
+    Attempt.objects.filter(bucket=_build_bucket_key(bucket), count__gt=0).update(count=F("count") - 1)
 
 
-def forget(bucket: str) -> None:
+def reset_rate_limit(bucket: str) -> None:
     """Reset a rate limit's counter after a success."""
-    Attempt.objects.filter(bucket=_stored(bucket)).delete()
+    Attempt.objects.filter(bucket=_build_bucket_key(bucket)).delete()
 
 
-def sweep(*, now: datetime) -> int:
+def delete_expired_rate_limits(*, now: datetime) -> int:
     """Delete the rate limit counters whose window has ended, and return how many."""
     over = Attempt.objects.filter(window_ends_at__lte=now)
     return over.delete()[0] if over.exists() else 0
 
 
-def address_of(request: HttpRequest) -> str:
+def get_client_ip(request: HttpRequest) -> str:
     """Return the client's IP address; behind the proxy, the last one in X-Forwarded-For."""
     peer = str(request.META.get("REMOTE_ADDR", ""))
     if settings.SECURE_PROXY_SSL_HEADER or (settings.PRODUCTION and peer in {"127.0.0.1", "::1"}):

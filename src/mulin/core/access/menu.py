@@ -2,13 +2,13 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 
 register(
-    Entry(
+    MenuEntry(
         "access:logins",
         pgettext_lazy("menu", "账号与权限"),
-        Group.SETTINGS,
+        MenuGroup.SETTINGS,
         20,
         verbs=("access.manage",),
         near=("/desk/keys/",),

@@ -111,7 +111,7 @@ class SecondFactor(TOTPDevice):  # type: ignore[misc]
     @property
     def bin_key(self) -> bytes:
         """The derived TOTP key that the phone was given."""
-        return tokens.derive("second factor", str(self.key), self.under)[:20]
+        return tokens.derive_secret_bytes("second factor", str(self.key), self.under)[:20]
 
     def verify_token(self, token: str) -> bool:
         """Return whether a TOTP code is valid now, also for a device set up under a former secret key."""
@@ -128,13 +128,13 @@ class SecondFactor(TOTPDevice):  # type: ignore[misc]
     @property
     def written_key(self) -> str:
         """The TOTP key in base 32, in groups of four for typing."""
-        return tokens.grouped(b32encode(self.bin_key).decode()).replace("-", " ")
+        return tokens.format_code_in_groups(b32encode(self.bin_key).decode()).replace("-", " ")
 
 
-class RoleGrantRows(models.QuerySet["RoleGrant"]):
+class RoleGrantQuerySet(models.QuerySet["RoleGrant"]):
     """Filters for role grants by validity."""
 
-    def current(self, today: date) -> RoleGrantRows:
+    def current(self, today: date) -> RoleGrantQuerySet:
         """Return the grants valid on a day and not revoked; a stand-in's also needs the original to stand."""
         rows = self.filter(starts_on__lte=today, ended_at=None).filter(
             models.Q(ends_on=None) | models.Q(ends_on__gte=today)
@@ -159,7 +159,7 @@ class RoleGrant(models.Model):
     ended_at = models.DateTimeField(null=True, blank=True)
     stands_for = models.ForeignKey("self", on_delete=models.CASCADE, null=True, blank=True, related_name="stand_ins")
 
-    objects = RoleGrantRows.as_manager()
+    objects = RoleGrantQuerySet.as_manager()
 
 
 class TakenTask(models.Model):

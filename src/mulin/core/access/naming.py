@@ -11,10 +11,10 @@ from django.utils.translation import gettext as _
 
 from mulin.core.access.models import ApiKey, Login
 from mulin.core.groups.models import Group
-from mulin.core.language import title
+from mulin.core.language import choose_localized_name
 
 
-def uuids_of(refs: Iterable[str], kind: str) -> list[UUID]:
+def parse_ref_uuids(refs: Iterable[str], kind: str) -> list[UUID]:
     """Return the UUIDs of the references that have this prefix, skipping malformed ones."""
     found = []
     for ref in refs:
@@ -24,37 +24,39 @@ def uuids_of(refs: Iterable[str], kind: str) -> list[UUID]:
     return found
 
 
-def _named(logins: Iterable[UUID], groups: Iterable[UUID]) -> QuerySet[Login, tuple[UUID, str, str, str]]:
+def _query_staff_and_unit_names(
+    logins: Iterable[UUID], groups: Iterable[UUID]
+) -> QuerySet[Login, tuple[UUID, str, str, str]]:
     """Return staff and units in one query: uuid, own name (empty for a unit), and the unit's two names."""
     rows = Login.objects.filter(uuid__in=logins).exclude(kind=Login.Kind.RESIDENT)
     units = Group.objects.filter(uuid__in=groups).values_list("uuid", Value(""), "name", "name_en")
     return rows.values_list("uuid", "display_name", "group__name", "group__name_en").union(units, all=True)
 
 
-def names(refs: Iterable[str]) -> dict[str, str]:
+def get_public_actor_names(refs: Iterable[str]) -> dict[str, str]:
     """Return public names by actor reference, in two queries at most; residents are left out."""
     wanted = set(refs)
-    logins, units, keys = (uuids_of(wanted, kind) for kind in ("login:", "unit:", "key:"))
+    logins, units, keys = (parse_ref_uuids(wanted, kind) for kind in ("login:", "unit:", "key:"))
     told = {"system": _("系统"), "scrutineer": _("监票人")}
-    for name, shown, *group in _named(logins, units) if logins or units else ():
+    for name, shown, *group in _query_staff_and_unit_names(logins, units) if logins or units else ():
         if shown:
-            told[f"login:{name}"] = f"{title(*group)} · {shown}" if group[0] else shown
+            told[f"login:{name}"] = f"{choose_localized_name(*group)} · {shown}" if group[0] else shown
         else:
-            told[f"unit:{name}"] = title(*group)
+            told[f"unit:{name}"] = choose_localized_name(*group)
     if keys:
         told |= {row.ref: row.name for row in ApiKey.objects.filter(uuid__in=keys)}
     return told
 
 
-def names_for_her(refs: Iterable[str]) -> dict[str, str]:
+def get_actor_names_for_subject(refs: Iterable[str]) -> dict[str, str]:
     """Return actor names for the person whose data was read; helping neighbours are named too."""
     wanted = set(refs)
-    told = names(wanted)
-    rest = Login.objects.filter(uuid__in=uuids_of(wanted - told.keys(), "login:"))
+    told = get_public_actor_names(wanted)
+    rest = Login.objects.filter(uuid__in=parse_ref_uuids(wanted - told.keys(), "login:"))
     return told | {f"login:{name}": shown for name, shown in rest.values_list("uuid", "display_name")}
 
 
-def fields() -> dict[str, str]:
+def get_access_log_field_labels() -> dict[str, str]:
     """Return a plain-language label for each field name in the access log."""
     return {
         "phone": _("电话"),

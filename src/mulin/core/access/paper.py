@@ -9,42 +9,42 @@ from django.utils.translation import pgettext
 from mulin.core.access import tokens
 from mulin.core.access.models import Card
 from mulin.core.exports import Disclosure
-from mulin.core.language import in_english
-from mulin.core.pdf_response import as_pdf, in_large, not_printed
-from mulin.core.places.queries import community_of, duty_phone, street
-from mulin.core.records.days import local_day
+from mulin.core.language import is_english_active
+from mulin.core.pdf_response import build_pdf_unavailable_response, needs_large_print, render_pdf_response
+from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
+from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 from mulin.engines.typeset.press import Name
 
 
-def sender(path: str) -> tuple[str, str]:
+def get_letterhead(path: str) -> tuple[str, str]:
     """Return the community name and duty telephone that head a document from a place."""
-    home, whole = community_of(path), street()
+    home, whole = find_community_of_path(path), find_subdistrict()
     name = home.name if home else (whole.name if whole else _("社区"))
-    return name, duty_phone(home, whole)
+    return name, choose_duty_phone(home, whole)
 
 
-def card_piece(card: Card, link: str) -> typeset.Card:
+def build_card_document(card: Card, link: str) -> typeset.Card:
     """Build the printable neighbour card."""
-    community, phone = sender(card.person.place_path)
+    community, phone = get_letterhead(card.person.place_path)
     return typeset.Card(
         name=card.person.name,
         community=community,
         token=link,
-        number=tokens.grouped(card.number),
+        number=tokens.format_code_in_groups(card.number),
         phone=phone,
-        english=in_english(),
+        english=is_english_active(),
     )
 
 
-def letter_piece(card: Card, pin: str) -> typeset.Letter:
+def build_pin_letter(card: Card, pin: str) -> typeset.Letter:
     """Build the printable letter that gives a resident the card's PIN."""
-    community, phone = sender(card.person.place_path)
+    community, phone = get_letterhead(card.person.place_path)
     return typeset.Letter(
         sender=community,
         phone=phone,
         recipient=[card.person.name, card.person.place.title],
-        day=local_day(card.issued_at),
+        day=to_local_date(card.issued_at),
         greeting=_("%(name)s：") % {"name": card.person.name},
         paragraphs=[
             _("这是您邻里卡的六位密码。卡和密码请分开放，不要写在卡上，也不要告诉别人，社区的人不会向您要密码。"),
@@ -54,15 +54,17 @@ def letter_piece(card: Card, pin: str) -> typeset.Letter:
         signature=[community],
         subject=_("您的邻里卡密码"),
         code_label=pgettext("card", "密码"),
-        large=in_large(card.person_id),
+        large=needs_large_print(card.person_id),
         code=f"{pin[:3]} {pin[3:]}",
-        english=in_english(),
+        english=is_english_active(),
     )
 
 
-def pdf(name: str, kind: Name, piece: typeset.Piece, place_path: str, *, discloses: Disclosure) -> HttpResponse:
+def render_pdf_or_explain(
+    name: str, kind: Name, piece: typeset.Piece, place_path: str, *, discloses: Disclosure
+) -> HttpResponse:
     """Return a document as a PDF response, or a page that explains why it could not be typeset."""
     try:
-        return as_pdf(kind, piece, file=name, place_path=place_path, discloses=discloses)
+        return render_pdf_response(kind, piece, file=name, place_path=place_path, discloses=discloses)
     except typeset.BadSheet as reason:
-        return not_printed(reason)
+        return build_pdf_unavailable_response(reason)

@@ -14,11 +14,11 @@ from mulin.core.access.models import Login
 from mulin.core.registry import Registry
 
 KEY = "access.pending"
-PATIENCE = timedelta(minutes=10)
+TIMEOUT = timedelta(minutes=10)
 _LANDINGS: Registry[object, Callable[[Login], str]] = Registry()
 
 
-def begin(request: HttpRequest, login: Login, *, onward: str, now: datetime) -> None:
+def start_pending_sign_in(request: HttpRequest, login: Login, *, onward: str, now: datetime) -> None:
     """Store in a fresh session that the password was right, until the remaining sign-in steps are done."""
     request.session.flush()
     request.session[KEY] = {
@@ -29,10 +29,10 @@ def begin(request: HttpRequest, login: Login, *, onward: str, now: datetime) -> 
     }
 
 
-def current(request: HttpRequest, *, now: datetime) -> Login | None:
+def find_pending_login(request: HttpRequest, *, now: datetime) -> Login | None:
     """Return the half-signed-in login; None after ten minutes, a password change or its being disabled."""
     kept = request.session.get(KEY)
-    if not kept or now.timestamp() - kept["at"] >= PATIENCE.total_seconds():
+    if not kept or now.timestamp() - kept["at"] >= TIMEOUT.total_seconds():
         return None
     login = Login.objects.select_related("group", "person").filter(uuid=kept["login"], is_active=True).first()
     if login is None or not constant_time_compare(kept["hash"], login.get_session_auth_hash()):
@@ -40,24 +40,24 @@ def current(request: HttpRequest, *, now: datetime) -> Login | None:
     return login
 
 
-def onward(request: HttpRequest) -> str:
+def get_pending_next_url(request: HttpRequest) -> str:
     """Return the URL the user wanted before entering the password."""
     kept = request.session.get(KEY)
     return str(kept["next"]) if kept else ""
 
 
-def safe(request: HttpRequest, target: str) -> str:
+def clean_redirect_url(request: HttpRequest, target: str) -> str:
     """Return a redirect URL if it is on this host, and "" otherwise."""
     here = {request.get_host()}
     return target if url_has_allowed_host_and_scheme(target, here, require_https=request.is_secure()) else ""
 
 
-def register_landing(choose: Callable[[Login], str]) -> None:
+def register_landing_page(choose: Callable[[Login], str]) -> None:
     """Register a function that may choose a login's first page after sign-in; it returns "" to pass."""
     _LANDINGS.add(choose, choose)
 
 
-def landing(login: Login) -> str:
+def get_landing_url(login: Login) -> str:
     """Return a login's first page: a registered choice, else `MULIN_LANDING` for its kind, else the home page."""
     for choose in _LANDINGS.values():
         if address := choose(login):

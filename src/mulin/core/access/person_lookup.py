@@ -12,85 +12,85 @@ from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.access.models import Card
-from mulin.core.access.queries import card_by_number, card_by_token, names_its_holder
+from mulin.core.access.queries import find_card_by_number, find_card_by_token, is_card_searchable
 from mulin.core.gate import Viewer
 from mulin.core.people import phone, queries, search, which
 from mulin.core.people.models import Person
 from mulin.core.people.which import MOST
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import name_key
-from mulin.core.places.queries import community_path
+from mulin.core.places.normal import build_name_key
+from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal
 from mulin.engines.text.initials import begins
 
 
-def by_card(typed: str) -> Card | None:
+def find_scanned_or_typed_card(typed: str) -> Card | None:
     """Return the neighbour card that was scanned or whose number was typed, or None; refuse a revoked one."""
     text = typed.strip()
     token = parse_qs(urlsplit(text).query).get("t", [""])[0] if "://" in text else ""
-    card = card_by_token(token) if token else card_by_number(text)
-    if card is not None and not names_its_holder(card):
+    card = find_card_by_token(token) if token else find_card_by_number(text)
+    if card is not None and not is_card_searchable(card):
         raise Refusal(_("这张邻里卡已经停用了，请按名字找。"))
     return card
 
 
-def letters(typed: str) -> bool:
+def may_be_initials(typed: str) -> bool:
     """Return whether typed text may be a name's pinyin initials, such as wgf."""
     return typed.isascii() and typed.isalpha()
 
 
-def fits(name: str, typed: str) -> bool:
+def name_matches_typed_text(name: str, typed: str) -> bool:
     """Return whether a name contains the typed text or begins with these initials."""
-    return begins(name, typed) if letters(typed) else name_key(typed) in name_key(name)
+    return begins(name, typed) if may_be_initials(typed) else build_name_key(typed) in build_name_key(name)
 
 
-def lookup(typed: str, viewer: Viewer, *, within: str = "") -> tuple[list[Person], bool]:
+def find_people_by_typed_text(typed: str, viewer: Viewer, *, within: str = "") -> tuple[list[Person], bool]:
     """Return the people a typed text may mean (one more than are shown), and whether the match is certain."""
-    card = by_card(typed)
+    card = find_scanned_or_typed_card(typed)
     if card is not None:
-        rows = gate.visible(Person.objects.filter(pk=card.person_id), viewer, "search")
+        rows = gate.filter_visible(Person.objects.filter(pk=card.person_id), viewer, "search")
         holder = list(rows.select_related("place"))
         return holder, bool(holder)
-    name, exact = queries.written(typed, viewer)
+    name, exact = queries.find_people_by_typed_name(typed, viewer)
     sure = bool(exact)
-    if not exact and name and name_key(name) != name_key(typed):  # the name is known, behind another door
-        exact = queries.written(name, viewer)[1]
+    if not exact and name and build_name_key(name) != build_name_key(typed):  # the name is known, behind another door
+        exact = queries.find_people_by_typed_name(name, viewer)[1]
     if exact := [one for one in exact if one.place_path.startswith(within)]:
         return exact, sure
-    found = queries.search(typed, viewer=viewer, within=within) if typed.strip() else Person.objects.none()
+    found = queries.search_people(typed, viewer=viewer, within=within) if typed.strip() else Person.objects.none()
     people = list(found[: MOST + 1])
-    return people, bool(people and (search.holder(typed) or phone.looked_up(typed)))
+    return people, bool(people and (search.find_card_holder(typed) or phone.parse_phone_search(typed)))
 
 
-def shortly(typed: str, viewer: Viewer, *, home: Place) -> tuple[list[Person], bool]:
+def find_people_by_card_or_initials(typed: str, viewer: Viewer, *, home: Place) -> tuple[list[Person], bool]:
     """Find people by card or initials only, for a field that also accepts new names.
 
     Returns them and whether the match is certain. A name that is written out finds nobody. Initials that fit
     exactly one person at the given door are certain.
     """
-    if by_card(typed):
-        return lookup(typed, viewer)
-    if not letters(typed):
+    if find_scanned_or_typed_card(typed):
+        return find_people_by_typed_text(typed, viewer)
+    if not may_be_initials(typed):
         return [], False
-    found = list(queries.search(typed, viewer=viewer, within=community_path(home.path))[: MOST + 1])
+    found = list(queries.search_people(typed, viewer=viewer, within=get_community_path(home.path))[: MOST + 1])
     there = [person for person in found if home.kind == Kind.DOOR and person.place_id == home.pk]
     if len(there) == 1:
         return there, True
     if len(found) > MOST:
-        raise which.many(typed)
+        raise which.build_too_many_matches_refusal(typed)
     return found, False
 
 
-def meant(typed: str, viewer: Viewer) -> Person:
+def get_person_by_typed_text(typed: str, viewer: Viewer) -> Person:
     """Return the one person a typed text certainly means; refuse otherwise."""
-    found, sure = lookup(typed, viewer)
-    return found[0] if sure and len(found) == 1 else queries.meant(typed, viewer)
+    found, sure = find_people_by_typed_text(typed, viewer)
+    return found[0] if sure and len(found) == 1 else queries.get_person_by_typed_name(typed, viewer)
 
 
-def named(form: forms.Form, name: str, viewer: Viewer, *, door: str = "") -> Person:
+def resolve_person_field(form: forms.Form, name: str, viewer: Viewer, *, door: str = "") -> Person:
     """Return the person a submitted form field means; if uncertain, the form asks below the field."""
     typed = f"{form.cleaned_data[name]} {door}".strip()
-    found, sure = lookup(typed, viewer)
+    found, sure = find_people_by_typed_text(typed, viewer)
     if not found:
-        return queries.meant(typed, viewer)  # which says why
-    return which.settle(form, name, found, sure=sure)
+        return queries.get_person_by_typed_name(typed, viewer)  # which says why
+    return which.resolve_person_or_ask(form, name, found, sure=sure)

@@ -14,28 +14,28 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
-from mulin.core.access.actions.acts import acting
+from mulin.core.access.actions.acts import write_access_entries
 from mulin.core.access.actions.logins import end_sessions
 from mulin.core.access.models import Card, Login, Look
-from mulin.core.access.naming import fields, names_for_her
+from mulin.core.access.naming import get_access_log_field_labels, get_actor_names_for_subject
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 from mulin.core.records import attachments
-from mulin.core.records.entry_text import tell
+from mulin.core.records.entry_text import describe_entry
 from mulin.core.records.models import Attachment, Entry
-from mulin.core.records.writing import read
+from mulin.core.records.writing import parse_entry_rows
 from mulin.core.refusals import Refusal
 
-GONE = "（已删除）"
+ERASED_NAME = "（已删除）"
 
 
-def _login(person: Person) -> Login | None:
+def _find_person_login(person: Person) -> Login | None:
     return getattr(person, "login", None)
 
 
-def sessions_of(login: Login) -> list[Session]:
+def list_login_sessions(login: Login) -> list[Session]:
     """Return the sessions in which a login is signed in."""
     return [row for row in Session.objects.order_by("pk") if row.get_decoded().get("_auth_user_id") == str(login.pk)]
 
@@ -44,97 +44,101 @@ def _is_staff(login: Login) -> bool:
     return login.kind != Login.Kind.RESIDENT
 
 
-def _login_stays() -> str:
+def _describe_login_retention() -> str:
     return _("工作用的登录归单位管，删的只是它和居民登记的关系")
 
 
-def _grants_stay() -> str:
+def _describe_grant_retention() -> str:
     return _("给过什么职权，台账里有，不能没有下落")
 
 
-def _signing_in(person: Person) -> Iterator[Row]:
+def _list_sign_in_data(person: Person) -> Iterator[PersonalDataRow]:
     where = _("登录")
-    login = _login(person)
+    login = _find_person_login(person)
     if login is not None:
-        stays = _login_stays() if _is_staff(login) else ""
+        stays = _describe_login_retention() if _is_staff(login) else ""
         text = f"{login.display_name} · {login.username} · {login.get_kind_display()}"
-        yield Row(login.created_at, _("账号"), text, where, stays)
+        yield PersonalDataRow(login.created_at, _("账号"), text, where, stays)
         for grant in login.role_grants.select_related("place").order_by("pk"):
-            yield Row(grant.starts_on, _("职权"), f"{grant.role} · {grant.place.title}", where, _grants_stay())
+            yield PersonalDataRow(
+                grant.starts_on, _("职权"), f"{grant.role} · {grant.place.title}", where, _describe_grant_retention()
+            )
         if not _is_staff(login):
-            for session in sessions_of(login):
-                yield Row(
+            for session in list_login_sessions(login):
+                yield PersonalDataRow(
                     None, _("还开着的网页"), _("到 %(at)s 为止") % {"at": f"{session.expire_date:%Y-%m-%d}"}, where
                 )
             for device in TOTPDevice.objects.filter(user=login).order_by("pk"):
-                yield Row(None, _("第二道验证"), device.name, where)
+                yield PersonalDataRow(None, _("第二道验证"), device.name, where)
     for work in person.work_logins.order_by("pk"):
-        yield Row(work.created_at, _("账号"), f"{work.display_name} · {work.username}", where, _login_stays())
+        yield PersonalDataRow(
+            work.created_at, _("账号"), f"{work.display_name} · {work.username}", where, _describe_login_retention()
+        )
     for card in person.cards.order_by("pk"):
         state = _("停用了") if card.revoked_at else _("在用")
-        yield Row(card.issued_at, _("邻里卡"), f"{card.number} · {state}", where)
+        yield PersonalDataRow(card.issued_at, _("邻里卡"), f"{card.number} · {state}", where)
 
 
-def _fate_of_signing_in(person: Person) -> Iterator[Fate]:
+def _preview_sign_in_erasure(person: Person) -> Iterator[ErasureOutcome]:
     """Preview the erasure of logins, roles and cards; sessions and TOTP devices follow their login."""
-    login = _login(person)
+    login = _find_person_login(person)
     if login is not None:
-        yield Fate(rows=True, stays=_login_stays() if _is_staff(login) else "")
-        yield Fate(login.role_grants.all(), _grants_stay())
-    yield Fate(person.work_logins.all(), _login_stays())
-    yield Fate(person.cards.all())
+        yield ErasureOutcome(rows=True, stays=_describe_login_retention() if _is_staff(login) else "")
+        yield ErasureOutcome(login.role_grants.all(), _describe_grant_retention())
+    yield ErasureOutcome(person.work_logins.all(), _describe_login_retention())
+    yield ErasureOutcome(person.cards.all())
 
 
-def _forget_signing_in(person: Person, by: Viewer, now: datetime) -> Done:
+def _erase_sign_in_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     """Delete a resident's cards, sessions and login; a staff login stays, anonymised and unlinked."""
     if person.work_logins.filter(is_active=True).exists():
         raise Refusal(_("这位居民还有工作人员的登录，请管理员先停用，再来删除。"))
-    person.work_logins.update(resident=None, display_name=GONE, sentences="")
-    gone, stays = _forget_cards(person, now=now), []
-    login = _login(person)
+    person.work_logins.update(resident=None, display_name=ERASED_NAME, sentences="")
+    gone, stays = _erase_cards(person, now=now), []
+    login = _find_person_login(person)
     if login is None:
-        return Done(gone)
+        return ErasureResult(gone)
     if by.ref == f"login:{login.uuid}":
         raise Refusal(_("不能自己给自己办删除，请另一位同事来办。"))
     if _is_staff(login):
         if login.is_active:
             raise Refusal(_("这位居民还有工作人员的登录，请管理员先停用，再来删除。"))
-        login.person, login.display_name, login.sentences = None, GONE, ""
+        login.person, login.display_name, login.sentences = None, ERASED_NAME, ""
         login.save(update_fields=["person", "display_name", "sentences"])
-        return Done(gone, ((1, _login_stays()),))
-    for session in sessions_of(login):
+        return ErasureResult(gone, ((1, _describe_login_retention()),))
+    for session in list_login_sessions(login):
         session.delete()
         gone += 1
     gone += TOTPDevice.objects.filter(user=login).delete()[0]
     # The register refers to its role grants, so this login is anonymised instead of deleted.
     if login.role_grants.exists():
         end_sessions(login)
-        login.person, login.display_name, login.username = None, GONE, f"gone-{login.uuid}"
+        login.person, login.display_name, login.username = None, ERASED_NAME, f"gone-{login.uuid}"
         login.is_active, login.password = False, make_password(None)
         login.save()
-        stays = [_grants_stay()] * login.role_grants.count()
+        stays = [_describe_grant_retention()] * login.role_grants.count()
     else:
         login.delete()
-    return Done(gone + 1, tuple(personal_data.kept(stays)))
+    return ErasureResult(gone + 1, tuple(personal_data.count_retention_reasons(stays)))
 
 
-def _forget_cards(person: Person, *, now: datetime) -> int:
+def _erase_cards(person: Person, *, now: datetime) -> int:
     live = list(person.cards.filter(revoked_at=None))
     if live:
-        with acting(person.place_path, by=SYSTEM, now=now) as acts:
+        with write_access_entries(person.place_path, by=SYSTEM, now=now) as acts:
             for card in live:
                 acts.add_entry("card.revoked", card=str(card.uuid))
     return Card.objects.filter(person=person).delete()[0]
 
 
-def _look_stays() -> str:
+def _describe_access_log_retention() -> str:
     return _("谁看过、什么时候看的，一小时一封，法律要求至少留六个月；里面只有编号，没有名字")
 
 
-def _looks(person: Person) -> Iterator[Row]:
-    stays = _look_stays()
+def _list_access_log_data(person: Person) -> Iterator[PersonalDataRow]:
+    stays = _describe_access_log_retention()
     rows = list(Look.objects.filter(subject=person.uuid).order_by("pk"))
-    named, told = names_for_her(row.viewer for row in rows), fields()
+    named, told = get_actor_names_for_subject(row.viewer for row in rows), get_access_log_field_labels()
     for row in rows:
         who = named.get(row.viewer, _("已经删掉的登录"))
         text = _("%(who)s看了%(field)s，为了%(purpose)s") % {
@@ -142,93 +146,102 @@ def _looks(person: Person) -> Iterator[Row]:
             "field": told.get(row.field, row.field),
             "purpose": row.purpose,
         }
-        yield Row(row.at, _("谁看过"), text, _("查看记录"), stays)
+        yield PersonalDataRow(row.at, _("谁看过"), text, _("查看记录"), stays)
 
 
-def _fate_of_looks(person: Person) -> Iterator[Fate]:
-    yield Fate(Look.objects.filter(subject=person.uuid), _look_stays())
+def _preview_access_log_erasure(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(Look.objects.filter(subject=person.uuid), _describe_access_log_retention())
 
 
-def _keep_looks(person: Person, by: Viewer, now: datetime) -> Done:  # noqa: ARG001
-    return Done(0, tuple(personal_data.kept(row.stays for row in _looks(person))))
+def _count_retained_access_log(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+    return ErasureResult(
+        0, tuple(personal_data.count_retention_reasons(row.stays for row in _list_access_log_data(person)))
+    )
 
 
-def _entries(person: Person) -> QuerySet[Entry]:
+def _list_entries_about_person(person: Person) -> QuerySet[Entry]:
     """Return the register entries made by a person's resident login or on their behalf; they hold no names."""
-    login = _login(person)
+    login = _find_person_login(person)
     said = Q(on_behalf_of=str(person.uuid))
     if login is not None and not _is_staff(login):
         said |= Q(actor=f"login:{login.uuid}")
     return Entry.objects.filter(said).select_related("thread").order_by("seq")
 
 
-def _files(person: Person) -> list[Attachment]:
+def _list_submitted_files(person: Person) -> list[Attachment]:
     """Return the attachments a person submitted: those named in one of their register entries."""
     given = {
-        name for line in read(_entries(person)) for name in line.payload.get("photos", ()) if isinstance(name, str)
+        name
+        for line in parse_entry_rows(_list_entries_about_person(person))
+        for name in line.payload.get("photos", ())
+        if isinstance(name, str)
     }
-    threads = {entry.thread_id for entry in _entries(person)}
+    threads = {entry.thread_id for entry in _list_entries_about_person(person)}
     return list(Attachment.objects.filter(thread__in=threads, sha256__in=given).select_related("thread").order_by("pk"))
 
 
-def _entry_stays() -> str:
+def _describe_entry_retention() -> str:
     return _("公开台账一环扣一环，删不得；里面只有编号，没有名字和原话，登记删掉以后没人能认出来")
 
 
-def _register(person: Person) -> Iterator[Row]:
-    stays = _entry_stays()
-    for entry, line in zip(rows := list(_entries(person)), read(rows), strict=True):
-        yield Row(entry.at, _("台账里的一条"), tell(entry.thread.kind, line)[0], entry.thread.number, stays)
-    for file in _files(person):
-        yield Row(file.at, _("交来的照片或文件"), file.caption or file.content_type, file.thread.number)
+def _list_register_data(person: Person) -> Iterator[PersonalDataRow]:
+    stays = _describe_entry_retention()
+    for entry, line in zip(rows := list(_list_entries_about_person(person)), parse_entry_rows(rows), strict=True):
+        yield PersonalDataRow(
+            entry.at, _("台账里的一条"), describe_entry(entry.thread.kind, line)[0], entry.thread.number, stays
+        )
+    for file in _list_submitted_files(person):
+        yield PersonalDataRow(file.at, _("交来的照片或文件"), file.caption or file.content_type, file.thread.number)
 
 
-def _fate_of_entries(person: Person) -> Iterator[Fate]:
-    entries = _entries(person)
+def _preview_entry_erasure(person: Person) -> Iterator[ErasureOutcome]:
+    entries = _list_entries_about_person(person)
     naming = entries.filter(thread=OuterRef("thread"), payload__contains=OuterRef("sha256"))
-    yield Fate(entries, _entry_stays())
-    yield Fate(Attachment.objects.filter(Exists(naming), thread__in=entries.values("thread")))
+    yield ErasureOutcome(entries, _describe_entry_retention())
+    yield ErasureOutcome(Attachment.objects.filter(Exists(naming), thread__in=entries.values("thread")))
 
 
-def _forget_files(person: Person, by: Viewer, now: datetime) -> Done:
+def _erase_submitted_files(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     gone = 0
-    for file in _files(person):
-        attachments.drop(file, by=by, now=now)
+    for file in _list_submitted_files(person):
+        attachments.delete_attachment(file, by=by, now=now)
         gone += 1
-    return Done(gone, tuple(personal_data.kept(row.stays for row in _register(person))))
+    return ErasureResult(
+        gone, tuple(personal_data.count_retention_reasons(row.stays for row in _list_register_data(person)))
+    )
 
 
-def _busy() -> QuerySet[Any, Any]:
+def _list_people_with_work_login() -> QuerySet[Any, Any]:
     """Return the people who have an active staff or unit login."""
     working = Login.objects.filter(is_active=True).exclude(kind=Login.Kind.RESIDENT)
     return working.exclude(person=None, resident=None).values(who=Coalesce("person", "resident"))
 
 
-def register() -> None:
+def register_personal_data() -> None:
     personal_data.register(
         "register",
         gettext_lazy("台账里指向本人的"),
-        lines=_register,
-        fates=_fate_of_entries,
-        erase=_forget_files,
+        lines=_list_register_data,
+        fates=_preview_entry_erasure,
+        erase=_erase_submitted_files,
         covers=["records.Entry", "records.Attachment"],
         rank=5,
     )
     personal_data.register(
         "looks",
         gettext_lazy("谁看过本人的资料"),
-        lines=_looks,
-        fates=_fate_of_looks,
-        erase=_keep_looks,
+        lines=_list_access_log_data,
+        fates=_preview_access_log_erasure,
+        erase=_count_retained_access_log,
         covers=["access.Look"],
         rank=40,
     )
     personal_data.register(
         "signing_in",
         gettext_lazy("邻里卡和登录"),
-        lines=_signing_in,
-        fates=_fate_of_signing_in,
-        erase=_forget_signing_in,
+        lines=_list_sign_in_data,
+        fates=_preview_sign_in_erasure,
+        erase=_erase_sign_in_data,
         covers=[
             "access.Login",
             "access.Card",
@@ -240,5 +253,5 @@ def register() -> None:
             "sessions.Session",
         ],
         rank=70,
-        busy=_busy,
+        busy=_list_people_with_work_login,
     )

@@ -8,9 +8,9 @@ from django.db.models import Q, QuerySet
 
 from mulin.core import gate
 from mulin.core.access.models import ApiKey, Card, Login, Look, RoleGrant
-from mulin.core.access.naming import uuids_of
+from mulin.core.access.naming import parse_ref_uuids
 from mulin.core.gate import Viewer
-from mulin.core.typed import as_uuid
+from mulin.core.typed import parse_uuid
 
 
 class LoginPolicy:
@@ -33,43 +33,43 @@ class LoginPolicy:
         return viewer.can("access.manage", row.home) or (verb == "read" and viewer.ref == f"login:{row.uuid}")
 
 
-def own_subjects(viewer: Viewer) -> list[UUID]:
+def list_own_subject_uuids(viewer: Viewer) -> list[UUID]:
     """Return the uuids under which the access log knows the viewer: as a resident and as a login."""
-    return [*filter(None, [as_uuid(viewer.person)]), *uuids_of([viewer.ref], "login:")]
+    return [*filter(None, [parse_uuid(viewer.person)]), *parse_ref_uuids([viewer.ref], "login:")]
 
 
-class LookPolicy:
+class AccessLogPolicy:
     """Access to the access log: the person concerned, and administrators of the whole street."""
 
     def visible(self, rows: QuerySet[Look], viewer: Viewer, purpose: str) -> QuerySet[Look]:  # noqa: ARG002
-        if _whole(viewer):
+        if _is_street_administrator(viewer):
             return rows
-        return rows.filter(subject__in=own_subjects(viewer))
+        return rows.filter(subject__in=list_own_subject_uuids(viewer))
 
     def may(self, viewer: Viewer, verb: str, row: Look) -> bool:
         """Allow only reading: the access log is never changed."""
-        return verb == "read" and (row.subject in own_subjects(viewer) or _whole(viewer))
+        return verb == "read" and (row.subject in list_own_subject_uuids(viewer) or _is_street_administrator(viewer))
 
 
 class ApiKeyPolicy:
     """Access to API keys: administrators of the whole street."""
 
     def visible(self, rows: QuerySet[ApiKey], viewer: Viewer, purpose: str) -> QuerySet[ApiKey]:  # noqa: ARG002
-        return rows if _whole(viewer) else rows.none()
+        return rows if _is_street_administrator(viewer) else rows.none()
 
     def may(self, viewer: Viewer, verb: str, row: ApiKey) -> bool:  # noqa: ARG002
         """Allow a street-wide administrator to read, create and revoke API keys."""
-        return _whole(viewer)
+        return _is_street_administrator(viewer)
 
 
-def _whole(viewer: Viewer) -> bool:
+def _is_street_administrator(viewer: Viewer) -> bool:
     """Return whether the viewer manages access for the whole street; access log rows have no place."""
     return any(grant.verb == "access.manage" and grant.path.count("/") <= 1 for grant in viewer.grants)
 
 
-def register() -> None:
+def register_policies() -> None:
     gate.register(Login, LoginPolicy())
-    gate.register(RoleGrant, gate.Holders("access.manage", "place__path"))
-    gate.register(Card, gate.Holders("card.issue", "person__place_path"))
-    gate.register(Look, LookPolicy())
+    gate.register(RoleGrant, gate.PermissionPolicy("access.manage", "place__path"))
+    gate.register(Card, gate.PermissionPolicy("card.issue", "person__place_path"))
+    gate.register(Look, AccessLogPolicy())
     gate.register(ApiKey, ApiKeyPolicy())

@@ -18,30 +18,32 @@ from mulin.core.workbench.action_pages import Text
 CARDS = 20
 
 
-def list_request_labels() -> dict[str, Text]:
+def get_data_request_labels() -> dict[str, Text]:
     """Return the name of the action that records each kind of data request."""
     kind = DataRequest.Kind
     return {kind.COPY: _("申请资料副本"), kind.CORRECTION: _("申请更正资料"), kind.ERASURE: _("申请删除资料")}
 
 
-def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.Profile:
-    part, rights = profile.Profile(), _("授权和权利")
-    if gate.may(viewer, "card.issue", person):
-        part.context["cards"] = [(card, tokens.grouped(card.number)) for card in queries.cards_of(person)[:CARDS]]
+def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
+    part, rights = profile.ProfileSection(), _("授权和权利")
+    if gate.has_permission(viewer, "card.issue", person):
+        part.context["cards"] = [
+            (card, tokens.format_code_in_groups(card.number)) for card in queries.list_person_cards(person)[:CARDS]
+        ]
         part.folds.append("access/cards.html")
         part.links.append(
             Link(
                 _("发放或补办邻里卡"), reverse("access:cards", args=[person.uuid]), "qr-code", _("服务"), frequent=True
             )
         )
-    if gate.may(viewer, "people.edit", person):
+    if gate.has_permission(viewer, "people.edit", person):
         url = reverse("access:rights", args=[person.uuid])
         part.links += [
-            Link(label, f"{url}?kind={kind}", "file-text", rights) for kind, label in list_request_labels().items()
+            Link(label, f"{url}?kind={kind}", "file-text", rights) for kind, label in get_data_request_labels().items()
         ]
     part.links.append(Link(_("打印查阅记录"), reverse("access:looks_sheet_for", args=[person.uuid]), "printer", rights))
     return part
 
 
-def register() -> None:
+def register_profile_section() -> None:
     profile.register("access", _build_profile)

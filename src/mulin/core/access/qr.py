@@ -9,10 +9,10 @@ from django.utils.safestring import SafeString
 QUIET = 4  # modules of margin, as the standard asks
 
 
-def svg(text: str, label: str) -> SafeString:
+def render_qr_svg(text: str, label: str) -> SafeString:
     """Render a text as an inline SVG QR code; `label` is for screen readers.
 
-    >>> svg("mulin", "二维码")[:66]
+    >>> render_qr_svg("mulin", "二维码")[:66]
     '<svg class="qr" role="img" aria-label="二维码" viewBox="0 0 29 29" wi'
     """
     code = segno.make(text, error="m", micro=False)

@@ -11,9 +11,9 @@ from mulin import canon
 from mulin.core import gate
 from mulin.core.access import tokens
 from mulin.core.access.models import ApiKey, Card, Login, Look, OneTimeLink, RoleGrant
-from mulin.core.access.policies import own_subjects
+from mulin.core.access.policies import list_own_subject_uuids
 from mulin.core.gate import Viewer
-from mulin.core.groups.models import Kind, Membership, Office
+from mulin.core.groups.models import GroupKind, Membership, Office
 from mulin.core.people.models import Person
 
 # The ways to work for a unit. Every judgement asks them, so they are put together once.
@@ -21,24 +21,24 @@ _BY_LOGIN = Login.objects.filter(is_active=True, group__answers=True).values_lis
 _AS_STAFF = Login.objects.filter(
     is_active=True,
     kind=Login.Kind.STAFF,
-    place__groups__kind__in=[Kind.COMMITTEE, Kind.OFFICE],
+    place__groups__kind__in=[GroupKind.COMMITTEE, GroupKind.OFFICE],
     place__groups__answers=True,
 ).values_list("place__groups__uuid")
 _AS_MEMBER = Membership.objects.filter(group__answers=True).values_list("group__uuid")
 _IN_OFFICE = Office.objects.filter(group__answers=True).values_list("group__uuid")
 
 
-def card_by_token(token: str) -> Card | None:
+def find_card_by_token(token: str) -> Card | None:
     """Return the card with this QR code token, or None."""
-    return card_by_macs(tokens.macs("card", token))
+    return find_card_by_macs(tokens.compute_macs_for_all_keys("card", token))
 
 
-def card_by_macs(macs: Iterable[str]) -> Card | None:
+def find_card_by_macs(macs: Iterable[str]) -> Card | None:
     """Return the card whose token has one of these MACs, as a session keeps between QR code and PIN."""
     return Card.objects.select_related("person").filter(token_mac__in=list(macs)).first()
 
 
-def card_by_number(typed: str) -> Card | None:
+def find_card_by_number(typed: str) -> Card | None:
     """Return the card with a typed number, ignoring case, blanks and look-alike characters, or None."""
     number = canon.read_code(typed)
     if len(number) != tokens.NUMBER_LENGTH:
@@ -46,35 +46,35 @@ def card_by_number(typed: str) -> Card | None:
     return Card.objects.select_related("person").filter(number=number).first()
 
 
-def holder(typed: str) -> int | None:
+def find_card_holder_id(typed: str) -> int | None:
     """Return the primary key of the holder of the card with this whole number; a partial number finds nobody."""
-    card = card_by_number(typed)
-    return card.person_id if card and names_its_holder(card) else None
+    card = find_card_by_number(typed)
+    return card.person_id if card and is_card_searchable(card) else None
 
 
-def names_its_holder(card: Card) -> bool:
+def is_card_searchable(card: Card) -> bool:
     """Return whether staff can find a person by this card: it is active, or ended with the holder's departure."""
     since = card.person.left_noted_at
     return card.revoked_at is None or (since is not None and card.revoked_at >= since)
 
 
-def key_by_token(token: str) -> ApiKey | None:
+def find_api_key_by_token(token: str) -> ApiKey | None:
     """Return the unrevoked API key with this token, or None."""
-    macs = tokens.macs("api", token[:200])
+    macs = tokens.compute_macs_for_all_keys("api", token[:200])
     return ApiKey.objects.filter(token_mac__in=macs, revoked_at=None).first()
 
 
-def link_by_token(token: str) -> OneTimeLink | None:
+def find_link_by_token(token: str) -> OneTimeLink | None:
     """Return the one-time link with this token, or None."""
-    return link_by_macs(tokens.macs("link", token))
+    return find_link_by_macs(tokens.compute_macs_for_all_keys("link", token))
 
 
-def link_by_macs(macs: Iterable[str]) -> OneTimeLink | None:
+def find_link_by_macs(macs: Iterable[str]) -> OneTimeLink | None:
     """Return the one-time link whose token has one of these MACs, or None."""
     return OneTimeLink.objects.select_related("group").filter(token_mac__in=list(macs)).first()
 
 
-def works_for(people: Iterable[Person], *, since: date) -> set[str]:
+def list_employing_units(people: Iterable[Person], *, since: date) -> set[str]:
     """Return the uuids of the units these people worked for since a day: by login, membership or office."""
     keys = [one.pk for one in people]
     hers = Q(person__in=keys) | Q(resident__in=keys)
@@ -83,7 +83,7 @@ def works_for(people: Iterable[Person], *, since: date) -> set[str]:
     return {str(unit) for (unit,) in rows}
 
 
-def logins_of(people: list[Person]) -> set[str]:
+def list_login_refs(people: list[Person]) -> set[str]:
     """Return the actor references of these people's logins, including disabled ones."""
     rows = Login.objects.filter(Q(person__in=people) | Q(person__merged_into__in=people) | Q(resident__in=people))
     return {f"login:{name}" for name in rows.values_list("uuid", flat=True)}
@@ -91,7 +91,7 @@ def logins_of(people: list[Person]) -> set[str]:
 
 def list_logins(viewer: Viewer, *, today: date, residents: bool, closed: bool) -> QuerySet[Login]:
     """Return the logins the viewer may see, with their current role grants prefetched."""
-    rows = gate.visible(Login.objects.all(), viewer, "list").filter(is_active=not closed)
+    rows = gate.filter_visible(Login.objects.all(), viewer, "list").filter(is_active=not closed)
     if not residents:
         rows = rows.exclude(kind=Login.Kind.RESIDENT)
     present = RoleGrant.objects.current(today).select_related("place").order_by("pk")
@@ -102,12 +102,12 @@ def list_logins(viewer: Viewer, *, today: date, residents: bool, closed: bool) -
     )
 
 
-def cards_of(person: Person) -> QuerySet[Card]:
+def list_person_cards(person: Person) -> QuerySet[Card]:
     """Return every card issued to a person, newest first."""
     return Card.objects.filter(person=person).order_by("-issued_at", "-pk")
 
 
-def looks_at(viewer: Viewer) -> QuerySet[Look]:
+def list_own_access_log(viewer: Viewer) -> QuerySet[Look]:
     """Return the access log rows about the viewer, newest first."""
-    rows = gate.visible(Look.objects.all(), viewer, "list")
-    return rows.filter(subject__in=own_subjects(viewer)).order_by("-pk")
+    rows = gate.filter_visible(Look.objects.all(), viewer, "list")
+    return rows.filter(subject__in=list_own_subject_uuids(viewer)).order_by("-pk")

@@ -10,39 +10,39 @@ from typing import Any
 from django.http import HttpResponse
 from django.utils.translation import gettext as _
 
-from mulin.core.access.paper import sender
-from mulin.core.exports import Disclosure, as_download
-from mulin.core.language import in_english
-from mulin.core.pdf_response import in_large
-from mulin.core.people.actions.rights import FIELDS, Wrong
+from mulin.core.access.paper import get_letterhead
+from mulin.core.exports import Disclosure, mark_as_download
+from mulin.core.language import is_english_active
+from mulin.core.pdf_response import needs_large_print
+from mulin.core.people.actions.rights import FIELDS, Correction
 from mulin.core.people.models import DataRequest, Person
-from mulin.core.people.personal_data import Part, Row
-from mulin.core.records.days import local_day
+from mulin.core.people.personal_data import DataCopySection, PersonalDataRow
+from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 
-Result = tuple[Any, int, Sequence[tuple[int, str]]]  # a part, how much of it went, how much stayed and why
+ErasureSummary = tuple[Any, int, Sequence[tuple[int, str]]]  # a part, how much of it went, how much stayed and why
 CELL = 1200  # characters of one cell; longer words run on in the next row
 
 
-def _day(when: date | datetime | None) -> str:
+def _format_date(when: date | datetime | None) -> str:
     if when is None:
         return ""
-    return (local_day(when) if isinstance(when, datetime) else when).isoformat()
+    return (to_local_date(when) if isinstance(when, datetime) else when).isoformat()
 
 
-def _cells(row: Row) -> Iterator[tuple[str, str, str, str]]:
+def _split_into_table_rows(row: PersonalDataRow) -> Iterator[tuple[str, str, str, str]]:
     pieces = [row.text[start : start + CELL] for start in range(0, len(row.text), CELL)] or [""]
     for number, piece in enumerate(pieces):
-        yield (_day(row.when), row.what, piece, row.where) if number == 0 else ("", "", piece, "")
+        yield (_format_date(row.when), row.what, piece, row.where) if number == 0 else ("", "", piece, "")
 
 
-def copy_piece(person: Person, parts: Sequence[Part], *, today: date) -> typeset.ListSheet:
+def build_data_copy_document(person: Person, parts: Sequence[DataCopySection], *, today: date) -> typeset.ListSheet:
     """Build the printable copy of a person's data: one table, with a heading for each section."""
-    community, phone = sender(person.place_path)
+    community, phone = get_letterhead(person.place_path)
     rows: list[tuple[str, str, str, str]] = []
     for part in parts:
         rows.append(("", "", f"【{part.holding.title}】", ""))
-        rows += [cells for row in part.rows for cells in _cells(row)]
+        rows += [cells for row in part.rows for cells in _split_into_table_rows(row)]
     return typeset.ListSheet(
         title=_("%(name)s的资料副本") % {"name": person.name},
         community=community,
@@ -56,13 +56,13 @@ def copy_piece(person: Person, parts: Sequence[Part], *, today: date) -> typeset
         ],
         rows=rows,
         intro=[_("这是系统里记着的关于您的全部资料。哪里不对，可以要求改正；不想再留，可以要求删除。")],
-        english=in_english(),
+        english=is_english_active(),
     )
 
 
-def answer_piece(row: DataRequest, result: Sequence[Result], *, today: date) -> typeset.Letter:
+def build_answer_letter(row: DataRequest, result: Sequence[ErasureSummary], *, today: date) -> typeset.Letter:
     """Build the letter that answers a data request: what was done and kept, or why refused and how to appeal."""
-    community, phone = sender(row.place_path)
+    community, phone = get_letterhead(row.place_path)
     person = row.person
     name = person.name if person else _("居民")
     return typeset.Letter(
@@ -72,16 +72,18 @@ def answer_piece(row: DataRequest, result: Sequence[Result], *, today: date) -> 
         day=today,
         greeting=_("%(name)s：") % {"name": name},
         subject=_("您的资料申请 %(number)s") % {"number": row.thread.number},
-        paragraphs=list(_refused(row, phone) if row.reason else _done(row, result)),
+        paragraphs=list(
+            _list_refusal_paragraphs(row, phone) if row.reason else _list_completion_paragraphs(row, result)
+        ),
         signature=[community],
-        large=in_large(row.person_id),
-        english=in_english(),
+        large=needs_large_print(row.person_id),
+        english=is_english_active(),
     )
 
 
-def _refused(row: DataRequest, phone: str) -> Iterator[str]:
+def _list_refusal_paragraphs(row: DataRequest, phone: str) -> Iterator[str]:
     yield _("您在 %(day)s 申请“%(kind)s”，这一次没有同意。理由是：") % {
-        "day": _day(row.asked_at),
+        "day": _format_date(row.asked_at),
         "kind": row.get_kind_display(),
     }
     yield row.reason.text if row.reason else ""
@@ -90,13 +92,13 @@ def _refused(row: DataRequest, phone: str) -> Iterator[str]:
     }
 
 
-def _done(row: DataRequest, result: Sequence[Result]) -> Iterator[str]:
+def _list_completion_paragraphs(row: DataRequest, result: Sequence[ErasureSummary]) -> Iterator[str]:
     yield _("您在 %(asked)s 申请“%(kind)s”，%(answered)s 办好了。") % {
-        "asked": _day(row.asked_at),
+        "asked": _format_date(row.asked_at),
         "kind": row.get_kind_display(),
-        "answered": _day(row.answered_at),
+        "answered": _format_date(row.answered_at),
     }
-    wrong = Wrong.from_request(row)
+    wrong = Correction.from_request(row)
     if wrong:
         yield _("改的是：%(field)s。") % {"field": dict(FIELDS).get(wrong.field, "")}
     for title, gone, _kept in result:
@@ -109,7 +111,9 @@ def _done(row: DataRequest, result: Sequence[Result]) -> Iterator[str]:
         yield _("备份里的那一份过几个星期到期清掉；万一要用旧备份恢复，会照这份申请再删一遍。")
 
 
-def as_file(person: Person, parts: Sequence[Part], *, now: datetime, discloses: Disclosure) -> HttpResponse:
+def build_data_copy_json_response(
+    person: Person, parts: Sequence[DataCopySection], *, now: datetime, discloses: Disclosure
+) -> HttpResponse:
     """Return the copy of a person's data as a JSON download, with each row's date, label, text and location."""
     told = {
         "person": str(person.uuid),
@@ -134,6 +138,6 @@ def as_file(person: Person, parts: Sequence[Part], *, now: datetime, discloses: 
     }
     text = json.dumps(told, ensure_ascii=False, indent=1)
     response = HttpResponse(text, content_type="application/json; charset=utf-8")
-    as_download(response, "my-data.json", discloses=discloses)
+    mark_as_download(response, "my-data.json", discloses=discloses)
     response["Cache-Control"] = "no-store"
     return response

@@ -54,62 +54,62 @@ class SessionMiddleware(DjangoSessionMiddleware):
         return super().process_response(request, response)
 
 
-def limits_of(kind: str) -> tuple[timedelta, timedelta | None]:
+def get_session_time_limits(kind: str) -> tuple[timedelta, timedelta | None]:
     """Return the total and idle time limits for a kind of login; `MULIN_SESSIONS` may override them."""
     chosen: dict[str, tuple[timedelta, timedelta | None]] = getattr(settings, "MULIN_SESSIONS", {})
     return chosen.get(kind) or LIMITS[kind]
 
 
-def sign_in(request: HttpRequest, login: Login, *, how: str, factor: SecondFactor | None = None) -> None:
+def start_session(request: HttpRequest, login: Login, *, how: str, factor: SecondFactor | None = None) -> None:
     """Sign a login in under a new session key, keeping nothing of the old session: the computer may be shared."""
     request.session.flush()
     auth.login(request, login, backend=BACKEND)
     if factor is not None:
         remember_factor(request, factor)
     request.session[HOW] = how
-    request.session.set_expiry(int(limits_of(login.kind)[0].total_seconds()))
+    request.session.set_expiry(int(get_session_time_limits(login.kind)[0].total_seconds()))
 
 
-def begin(request: HttpRequest, **_: Any) -> None:
+def on_user_logged_in(request: HttpRequest, **_: Any) -> None:
     """Store the start time in the session, however the user signed in."""
     request.session[SINCE] = int(timezone.now().timestamp())
 
 
-def step_into(request: HttpRequest, login: Login) -> None:
+def sign_in_as_demo_user(request: HttpRequest, login: Login) -> None:
     """Sign in as one of the demo's fictional people; raise 404 outside demo mode."""
     if settings.MULIN_MODE != "demo":
         raise Http404
-    sign_in(request, login, how=DEMO)
+    start_session(request, login, how=DEMO)
 
 
-def is_over(request: HttpRequest, login: Login, *, now: datetime) -> bool:
+def is_session_expired(request: HttpRequest, login: Login, *, now: datetime) -> bool:
     """Return whether the session has passed its total or idle time limit."""
-    whole, idle = limits_of(login.kind)
+    whole, idle = get_session_time_limits(login.kind)
     since = int(request.session.get(SINCE, 0))
     moment = now.timestamp()
     if moment - since >= whole.total_seconds():
         return True
-    return idle is not None and moment - max(since, _seen(request)) >= idle.total_seconds()
+    return idle is not None and moment - max(since, _read_last_seen(request)) >= idle.total_seconds()
 
 
-def ends_soon(request: HttpRequest, *, now: datetime) -> datetime | None:
+def find_imminent_session_end(request: HttpRequest, *, now: datetime) -> datetime | None:
     """Return when the session reaches its total time limit, if near enough for a warning; otherwise None."""
     login = getattr(request, "user", None)
     if not isinstance(login, Login) or SINCE not in request.session:
         return None
-    whole = limits_of(login.kind)[0]
+    whole = get_session_time_limits(login.kind)[0]
     end = datetime.fromtimestamp(request.session[SINCE], UTC) + whole
     return end if end - now <= min(WARNING, whole / WARNING_PART) else None
 
 
-def idle_seconds(request: HttpRequest) -> int:
+def get_idle_timeout_seconds(request: HttpRequest) -> int:
     """Return how many idle seconds the session is sure to survive; 0 if it has no idle limit."""
     login = getattr(request, "user", None)
-    idle = limits_of(login.kind)[1] if isinstance(login, Login) else None
+    idle = get_session_time_limits(login.kind)[1] if isinstance(login, Login) else None
     return max(int(idle.total_seconds()) - FRESH, FRESH) if idle else 0
 
 
-def has_powers(request: HttpRequest, login: Login) -> bool:
+def is_privileged_session(request: HttpRequest, login: Login) -> bool:
     """Return whether roles and units count in this session: never after card sign-in; for staff, after TOTP."""
     if request.session.get(HOW) == CARD:
         return False
@@ -119,38 +119,40 @@ def has_powers(request: HttpRequest, login: Login) -> bool:
     return shown != "" and shown == str(login.factor)
 
 
-def _cookie() -> str:
+def _get_last_seen_cookie_name() -> str:
     return "__Host-seen" if settings.SESSION_COOKIE_SECURE else "seen"
 
 
-def _bound(request: HttpRequest, moment: int) -> list[str]:
+def _build_last_seen_values(request: HttpRequest, moment: int) -> list[str]:
     """Return the last-seen cookie value bound to the session, under the current and then former keys."""
-    return [f"{moment}.{mac}" for mac in tokens.macs("seen", request.session.session_key or "")]
+    return [f"{moment}.{mac}" for mac in tokens.compute_macs_for_all_keys("seen", request.session.session_key or "")]
 
 
-def _seen(request: HttpRequest) -> int:
+def _read_last_seen(request: HttpRequest) -> int:
     """Return the time of the session's last request from its cookie; 0 without a valid cookie."""
     try:
-        value = Signer(salt="mulin.access.seen").unsign(request.COOKIES.get(_cookie(), ""))
+        value = Signer(salt="mulin.access.seen").unsign(request.COOKIES.get(_get_last_seen_cookie_name(), ""))
     except BadSignature:
         return 0
     moment = int(value.partition(".")[0])
-    return moment if any(constant_time_compare(value, bound) for bound in _bound(request, moment)) else 0
+    return (
+        moment if any(constant_time_compare(value, bound) for bound in _build_last_seen_values(request, moment)) else 0
+    )
 
 
-def mark_seen(request: HttpRequest, response: HttpResponse) -> None:
+def set_last_seen_cookie(request: HttpRequest, response: HttpResponse) -> None:
     """Write the time of this request into the last-seen cookie, for logins with an idle limit."""
     if not request.session.accessed or SINCE not in request.session:
         return
     user = request.user
-    if not isinstance(user, Login) or limits_of(user.kind)[1] is None:
+    if not isinstance(user, Login) or get_session_time_limits(user.kind)[1] is None:
         return
     moment = int(timezone.now().timestamp())
-    if moment - max(_seen(request), 0) < FRESH:
+    if moment - max(_read_last_seen(request), 0) < FRESH:
         return
     response.set_cookie(
-        _cookie(),
-        Signer(salt="mulin.access.seen").sign(_bound(request, moment)[0]),
+        _get_last_seen_cookie_name(),
+        Signer(salt="mulin.access.seen").sign(_build_last_seen_values(request, moment)[0]),
         secure=bool(settings.SESSION_COOKIE_SECURE),
         httponly=True,
         samesite="Lax",

@@ -10,40 +10,46 @@ from django.utils.translation import gettext as _
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login
 from mulin.core.people.models import DataRequest
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 
-def role_name(code: str) -> str:
+def get_role_name(code: str) -> str:
     """Return a role's display name, or its code if the role is unknown."""
     return str(ROLES[code].name) if code in ROLES else code
 
 
-def where(login: Login) -> str:
+def get_workplace_name(login: Login) -> str:
     """Return the name of the unit or place that a login belongs to."""
     at = login.group or login.place
     return at.title if at else ""
 
 
-def roles(login: Login) -> list[str]:
+def describe_login_roles(login: Login) -> list[str]:
     """Return each of a login's roles with its place, as text."""
     return [
-        _("%(role)s（%(place)s）") % {"role": role_name(grant.role), "place": grant.place.title}
+        _("%(role)s（%(place)s）") % {"role": get_role_name(grant.role), "place": grant.place.title}
         for grant in login.role_grants.all()
     ]
 
 
-def login_table(rows: QuerySet[Login]) -> Iterator[tuple[object, ...]]:
+def build_login_export_rows(rows: QuerySet[Login]) -> Iterator[tuple[object, ...]]:
     """Yield the heading and one row per login for a spreadsheet."""
     yield "姓名", "登录名", "什么人", "哪里的", "角色", "能不能进门"
     for row in rows.iterator(chunk_size=500):
-        what = row.display_name, row.username, row.get_kind_display(), where(row), "、".join(roles(row))
+        what = (
+            row.display_name,
+            row.username,
+            row.get_kind_display(),
+            get_workplace_name(row),
+            "、".join(describe_login_roles(row)),
+        )
         yield *what, "能" if row.is_active else "停用了"
 
 
-def request_table(rows: QuerySet[DataRequest]) -> Iterator[tuple[object, ...]]:
+def build_data_request_export_rows(rows: QuerySet[DataRequest]) -> Iterator[tuple[object, ...]]:
     """Yield the heading and one row per data subject request, with its deadline and state."""
     yield "号码", "谁", "要什么", "哪天申请", "哪天前答复", "办得怎样"
     for row in rows:
         who = row.person.name if row.person else "已删除"
         what = row.thread.number, who, row.get_kind_display()
-        yield *what, local_day(row.asked_at), row.due_on, row.get_state_display()
+        yield *what, to_local_date(row.asked_at), row.due_on, row.get_state_display()

@@ -13,69 +13,72 @@ from django.conf import settings
 from django.utils.crypto import salted_hmac
 
 from mulin import canon
-from mulin.core.typed import plain
+from mulin.core.typed import normalize_input
 
 PIN_LENGTH = 6
 NUMBER_LENGTH = 8
 FIRST_PASSWORD_LENGTH = 16
 
 
-def derive(purpose: str, value: str, secret: str | bytes | None = None) -> bytes:
+def derive_secret_bytes(purpose: str, value: str, secret: str | bytes | None = None) -> bytes:
     """Derive 32 bytes from a value with the secret key (HMAC-SHA256)."""
     return salted_hmac(f"mulin.access.{purpose}", value, secret=secret, algorithm="sha256").digest()
 
 
-def mac(purpose: str, value: str) -> str:
+def compute_mac(purpose: str, value: str) -> str:
     """Return the hexadecimal MAC that is stored instead of a secret value."""
-    return derive(purpose, value).hex()
+    return derive_secret_bytes(purpose, value).hex()
 
 
-def macs(purpose: str, value: str) -> list[str]:
+def compute_macs_for_all_keys(purpose: str, value: str) -> list[str]:
     """Return a value's MAC under the current key and under each of `SECRET_KEY_FALLBACKS`."""
-    return [derive(purpose, value, secret).hex() for secret in (settings.SECRET_KEY, *settings.SECRET_KEY_FALLBACKS)]
+    return [
+        derive_secret_bytes(purpose, value, secret).hex()
+        for secret in (settings.SECRET_KEY, *settings.SECRET_KEY_FALLBACKS)
+    ]
 
 
-def new_token() -> str:
+def generate_token() -> str:
     """Return a random 128-bit token for a QR code or a link."""
     return secrets.token_urlsafe(16)
 
 
-def _signs(length: int) -> str:
+def _generate_random_characters(length: int) -> str:
     return "".join(secrets.choice(canon.ALPHABET) for _ in range(length))
 
 
-def grouped(code: str, size: int = 4) -> str:
+def format_code_in_groups(code: str, size: int = 4) -> str:
     """Split a code into dash-separated groups for printing.
 
-    >>> grouped("7K3Q9XHB")
+    >>> format_code_in_groups("7K3Q9XHB")
     '7K3Q-9XHB'
     """
     return "-".join(code[start : start + size] for start in range(0, len(code), size))
 
 
-def new_number() -> str:
+def generate_card_number() -> str:
     """Return a card number of 40 random bits, so that none can be guessed from another."""
-    return _signs(NUMBER_LENGTH)
+    return _generate_random_characters(NUMBER_LENGTH)
 
 
-def new_first_password() -> str:
+def generate_initial_password() -> str:
     """Return an initial password to print: 80 random bits in groups of four characters."""
-    return grouped(_signs(FIRST_PASSWORD_LENGTH))
+    return format_code_in_groups(_generate_random_characters(FIRST_PASSWORD_LENGTH))
 
 
-def read_pin(typed: str) -> str:
+def normalize_pin(typed: str) -> str:
     """Normalise a typed PIN: drop blanks, dashes and full stops, and fold full-width digits.
 
-    >>> read_pin(" 12３ 456"), read_pin("123-456。")
+    >>> normalize_pin(" 12３ 456"), normalize_pin("123-456。")
     ('123456', '123456')
     """
-    return re.sub(r"[\s.-]+", "", plain(typed))
+    return re.sub(r"[\s.-]+", "", normalize_input(typed))
 
 
-def is_simple(pin: str) -> bool:
+def is_guessable_pin(pin: str) -> bool:
     """Return whether a PIN is easy to guess: a run, a repeat, a mirror, few digits or a birthday.
 
-    >>> [is_simple(pin) for pin in ("123456", "112233", "121212", "520520", "198803", "880317", "472905")]
+    >>> [is_guessable_pin(pin) for pin in ("123456", "112233", "121212", "520520", "198803", "880317", "472905")]
     [True, True, True, True, True, True, False]
     """
     digits = [int(sign) for sign in pin]
@@ -88,14 +91,14 @@ def is_simple(pin: str) -> bool:
     return len(set(digits)) < 3 or steps in ({1}, {9}) or halves or birthday or year
 
 
-def is_pin(text: str) -> bool:
+def is_well_formed_pin(text: str) -> bool:
     """Return whether a text is exactly six digits."""
     return len(text) == PIN_LENGTH and text.isascii() and text.isdigit()
 
 
-def new_pin() -> str:
+def generate_pin() -> str:
     """Return a random PIN that is not easy to guess."""
     while True:
         pin = f"{secrets.randbelow(10**PIN_LENGTH):0{PIN_LENGTH}d}"
-        if not is_simple(pin):
+        if not is_guessable_pin(pin):
             return pin

@@ -16,22 +16,24 @@ from django.utils.functional import SimpleLazyObject
 from mulin.core.access import sessions
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login, RoleGrant
-from mulin.core.gate import PASSER_BY, Grant, Viewer
-from mulin.core.places.queries import community_path
-from mulin.core.records.days import local_day
+from mulin.core.gate import ANONYMOUS, Grant, Viewer
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.days import to_local_date
 
 SLIPS = "slips"  # session key: numbers whose secret was shown in this visit
 
 
 @lru_cache(1)
-def _roles(today: date) -> QuerySet[RoleGrant, tuple[str, str]]:
+def _get_current_roles_queryset(today: date) -> QuerySet[RoleGrant, tuple[str, str]]:
     """Return the queryset of a day's role grants; cached, as every staff page needs it. Only copies are run."""
     return RoleGrant.objects.current(today).values_list("role", "place__path")
 
 
-def viewer_of(login: Login, *, today: date, slips: frozenset[str] = frozenset(), powers: bool = True) -> Viewer:
+def build_login_viewer(
+    login: Login, *, today: date, slips: frozenset[str] = frozenset(), powers: bool = True
+) -> Viewer:
     """Build a login's `Viewer` with today's permissions; without `powers`, with no roles or units."""
-    roles = list(_roles(today).filter(login=login)) if powers else []
+    roles = list(_get_current_roles_queryset(today).filter(login=login)) if powers else []
     return Viewer(
         ref=f"login:{login.uuid}",
         name=login.display_name,
@@ -39,31 +41,33 @@ def viewer_of(login: Login, *, today: date, slips: frozenset[str] = frozenset(),
         groups=frozenset({str(login.group.uuid)} if login.group and powers else ()),
         grants=tuple(Grant(verb, path) for role, path in roles if role in ROLES for verb in ROLES[role].verbs),
         slips=slips,
-        home=community_path(login.owner.place_path) if login.owner else "",
+        home=get_community_path(login.owner.place_path) if login.owner else "",
     )
 
 
-def viewer_by_ref(ref: str, *, today: date) -> Viewer:
+def get_viewer_by_ref(ref: str, *, today: date) -> Viewer:
     """Return today's `Viewer` for a stored actor reference, for deferred work; 404 if the login is inactive."""
     login = Login.objects.filter(uuid=ref.removeprefix("login:"), is_active=True).first()
     if login is None:
         raise Http404
-    return viewer_of(login, today=today)
+    return build_login_viewer(login, today=today)
 
 
-def _viewer(request: HttpRequest) -> Viewer:
+def _build_request_viewer(request: HttpRequest) -> Viewer:
     user = request.user
     now = timezone.now()
     if user.is_authenticated:
-        if not sessions.is_over(request, user, now=now):
-            powers = sessions.has_powers(request, user)
-            return viewer_of(user, today=local_day(now), slips=_slips(request), powers=powers)
+        if not sessions.is_session_expired(request, user, now=now):
+            powers = sessions.is_privileged_session(request, user)
+            return build_login_viewer(
+                user, today=to_local_date(now), slips=_get_session_receipts(request), powers=powers
+            )
         auth.logout(request)
-    slips = _slips(request)
-    return Viewer(slips=slips) if slips else PASSER_BY
+    slips = _get_session_receipts(request)
+    return Viewer(slips=slips) if slips else ANONYMOUS
 
 
-def _slips(request: HttpRequest) -> frozenset[str]:
+def _get_session_receipts(request: HttpRequest) -> frozenset[str]:
     return frozenset(request.session.get(SLIPS, ()))
 
 
@@ -76,12 +80,12 @@ class ViewerMiddleware:
     def __call__(self, request: HttpRequest) -> HttpResponse:
 
         def find() -> Viewer:
-            viewer = _viewer(request)
+            viewer = _build_request_viewer(request)
             request.found_viewer = viewer  # type: ignore[attr-defined]  # for the log, which must cause no query
             return viewer
 
         request.viewer = SimpleLazyObject(find)  # type: ignore[attr-defined]
         response = self.get_response(request)
         if response.status_code != HTTPStatus.SERVICE_UNAVAILABLE:  # it would wait for the database a second time
-            sessions.mark_seen(request, response)
+            sessions.set_last_seen_cookie(request, response)
         return response

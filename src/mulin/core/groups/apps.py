@@ -14,7 +14,7 @@ class GroupsConfig(AppConfig):
         """Register the app's policies, personal data, merge rules and resident facts."""
         from mulin.core.groups import facts, merging, personal_data, policies  # noqa: PLC0415
 
-        policies.register()
-        personal_data.register()
-        merging.register()
-        facts.register()
+        policies.register_policies()
+        personal_data.register_personal_data()
+        merging.register_merging()
+        facts.register_facts()

@@ -7,51 +7,52 @@ from datetime import date
 from django.db.models import Q
 from django.utils.translation import gettext as _
 
-from mulin.core.groups.models import Group, Kind
-from mulin.core.people.ages import has_reached
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.people.ages import has_reached_age
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind as PlaceKind
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 ADULT = 18
-ELECTED = frozenset({Kind.COMMITTEE, Kind.BRANCH, Kind.SUPERVISORS})
+ELECTED = frozenset({GroupKind.COMMITTEE, GroupKind.BRANCH, GroupKind.SUPERVISORS})
 
 
-def against_holder(person: Person | None, day: date) -> str:
+def describe_ineligibility(person: Person | None, day: date) -> str:
     """Return why a person cannot hold an elected office from a day (departed or under 18), or ""."""
     if person and person.left_on and person.left_on <= day:
         return _("按登记，%(name)s 已经迁出或者去世。") % {"name": person.name}
-    if person and has_reached(person, ADULT, day) is False:
+    if person and has_reached_age(person, ADULT, day) is False:
         return _("%(name)s 还不满 18 周岁，不能任职。") % {"name": person.name}
     return ""
 
 
-def share_a_household(one: Person | None, other: Person | None) -> bool:
+def are_in_same_household(one: Person | None, other: Person | None) -> bool:
     """Return whether two people are in one household, which stands in for near kinship."""
     return bool(one and other and one != other and one.household_id and one.household_id == other.household_id)
 
 
-def share_a_home(one: Person | None, other: Person | None) -> bool:
+def are_living_together(one: Person | None, other: Person | None) -> bool:
     """Return whether two people are in one household or live at the same door."""
     door = one and other and one != other and one.place_id == other.place_id and one.place.kind == PlaceKind.DOOR
-    return bool(door) or share_a_household(one, other)
+    return bool(door) or are_in_same_household(one, other)
 
 
-def need_eligible(group: Group, person: Person | None, day: date, until: date | None = None) -> None:
+def require_eligible_for_office(group: Group, person: Person | None, day: date, until: date | None = None) -> None:
     """Refuse a minor, a departed person, a committee member's near relative, or a non-member of the branch."""
     if person is None or group.kind not in ELECTED:
         return
-    why = against_holder(person, day)
-    need(not why, why)
+    why = describe_ineligibility(person, day)
+    require(not why, why)
     during = Q(starts_on__lte=until or date.max) & (Q(ends_on=None) | Q(ends_on__gte=day))
-    if group.kind == Kind.COMMITTEE:
+    if group.kind == GroupKind.COMMITTEE:
         for office in group.offices.filter(during, person__left_on=None).select_related("person"):
             said = _("%(name)s 和 %(other)s 是一户：近亲属不能同时在居（村）委会任职。")
-            need(
-                not share_a_household(person, office.person), said % {"name": person.name, "other": office.holder_name}
+            require(
+                not are_in_same_household(person, office.person),
+                said % {"name": person.name, "other": office.holder_name},
             )
-    if group.kind == Kind.BRANCH:
+    if group.kind == GroupKind.BRANCH:
         members = group.memberships.filter(during)
         # A branch with no recorded members cannot be checked, so nobody is refused.
         known = not members.exists() or members.filter(person=person).exists()
-        need(known, _("%(name)s 不在本支部的党员名单上，不能任职。") % {"name": person.name})
+        require(known, _("%(name)s 不在本支部的党员名单上，不能任职。") % {"name": person.name})

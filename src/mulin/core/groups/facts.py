@@ -6,42 +6,42 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
-from mulin.core.groups.models import Kind, Membership
+from mulin.core.groups.models import GroupKind, Membership
 from mulin.core.people import facts
 
-MEMBER = facts.Choice("party", gettext_lazy("中共党员"), ("中共党员", "党员", "中国共产党党员", "共产党员"))
+MEMBER = facts.FactChoice("party", gettext_lazy("中共党员"), ("中共党员", "党员", "中国共产党党员", "共产党员"))
 
 
-def _select_memberships(reading: facts.Reading) -> QuerySet[Membership]:
-    rows = Membership.objects.filter(group__kind=Kind.BRANCH, starts_on__lte=reading.day)
-    return gate.visible(rows.exclude(ends_on__lt=reading.day), reading.viewer, "list")
+def _list_party_memberships(reading: facts.FactContext) -> QuerySet[Membership]:
+    rows = Membership.objects.filter(group__kind=GroupKind.BRANCH, starts_on__lte=reading.day)
+    return gate.filter_visible(rows.exclude(ends_on__lt=reading.day), reading.viewer, "list")
 
 
-def _load_members(reading: facts.Reading) -> list[int]:
-    return list(_select_memberships(reading).filter(reading.build_people_filter()).values_list("person", flat=True))
+def _load_party_members(reading: facts.FactContext) -> list[int]:
+    return list(_list_party_memberships(reading).filter(reading.build_people_filter()).values_list("person", flat=True))
 
 
-def _match_members(reading: facts.Reading) -> facts.Match:
-    return facts.Match(Q(pk__in=_select_memberships(reading).values("person")))
+def _build_party_member_match(reading: facts.FactContext) -> facts.ConditionMatch:
+    return facts.ConditionMatch(Q(pk__in=_list_party_memberships(reading).values("person")))
 
 
-def register() -> None:
+def register_facts() -> None:
     """Register the resident facts Party member (党员) and political status (政治面貌)."""
     facts.register(
         facts.Fact(
             "party",
             gettext_lazy("党员"),
-            facts.Type.YES_NO,
+            facts.FactType.YES_NO,
             ("党员", "是否党员", "中共党员", "是否中共党员", "是否为党员", "是否是党员"),
-            lambda reading: dict.fromkeys(reading.load_once(_load_members), True),
-            facts.build_listed_criterion(_match_members),
+            lambda reading: dict.fromkeys(reading.load_once(_load_party_members), True),
+            facts.build_flag_criterion(_build_party_member_match),
         ),
         facts.Fact(
             "politics",
             gettext_lazy("政治面貌"),
-            facts.Type.CHOICE,
+            facts.FactType.CHOICE,
             ("政治面貌",),
-            lambda reading: dict.fromkeys(reading.load_once(_load_members), MEMBER.code),
+            lambda reading: dict.fromkeys(reading.load_once(_load_party_members), MEMBER.code),
             choices=(MEMBER,),
         ),
     )

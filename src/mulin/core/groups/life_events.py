@@ -9,17 +9,23 @@ from django.db.models import Q, QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from mulin.core.groups.models import Group, Kind, Membership, Office
-from mulin.core.groups.queries import officers
+from mulin.core.groups.models import Group, GroupKind, Membership, Office
+from mulin.core.groups.queries import list_office_holders
 from mulin.core.people import life_events
-from mulin.core.people.life_events import Departing, Merged, Part, Undoing, ends
+from mulin.core.people.life_events import (
+    DepartureContext,
+    DepartureUndoContext,
+    LifeEventHandlers,
+    OnMerge,
+    build_ending_link,
+)
 from mulin.core.people.models import Departure, Person
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.registry import Registry
 
 A_DAY = timedelta(days=1)
-OUTLAST_A_MOVE = (Kind.BRANCH, Kind.COLLECTIVE)  # left by a transfer or a decision, not by moving house
-GATHERINGS = (Kind.ASSOCIATION, Kind.TEAM)  # their members rely on whoever leads them
+OUTLAST_A_MOVE = (GroupKind.BRANCH, GroupKind.COLLECTIVE)  # left by a transfer or a decision, not by moving house
+GATHERINGS = (GroupKind.ASSOCIATION, GroupKind.TEAM)  # their members rely on whoever leads them
 _successor_pages: Registry[str, Callable[[Group], tuple[str, str] | None]] = Registry()
 
 
@@ -28,64 +34,66 @@ def register_successor_page(name: str, find: Callable[[Group], tuple[str, str] |
     _successor_pages.add(name, find)
 
 
-def name_vacancy(group: Group, title: str) -> str:
+def build_office_vacancy_key(group: Group, title: str) -> str:
     """Return the `Vacancy.subject` of the task to find a successor for a group's office."""
     return f"office:{group.uuid}:{title}"
 
 
-def _find_offices(now: datetime) -> QuerySet[Office]:
+def _list_active_offices(now: datetime) -> QuerySet[Office]:
     """Return the offices that can still be ended.
 
     An office lasts at least until the day after its first; `in_office` leaves a departed holder out sooner.
     """
-    today = local_day(now)
+    today = to_local_date(now)
     rows = Office.objects.filter(Q(ends_on=None) | Q(ends_on__gte=today))
     dated = rows.filter(ends_on__isnull=False, person__left_on__isnull=False).values_list("pk", "starts_on", "ends_on")
     return rows.exclude(pk__in=[pk for pk, first, last in dated if last == first + A_DAY])
 
 
-def _find_memberships(now: datetime) -> QuerySet[Membership]:
+def _list_active_memberships(now: datetime) -> QuerySet[Membership]:
     dead = Departure.objects.filter(died=True).values("person")
-    rows = Membership.objects.filter(Q(ends_on=None) | Q(ends_on__gt=local_day(now), starts_on__lte=local_day(now)))
+    rows = Membership.objects.filter(
+        Q(ends_on=None) | Q(ends_on__gt=to_local_date(now), starts_on__lte=to_local_date(now))
+    )
     return rows.filter(~Q(group__kind__in=OUTLAST_A_MOVE) | Q(person__in=dead))
 
 
-def _list_dependants(group: Group, today: date) -> QuerySet[Person]:
-    found = Q(pk__in=officers(group, today).values("person"))
+def _list_people_to_notify(group: Group, today: date) -> QuerySet[Person]:
+    found = Q(pk__in=list_office_holders(group, today).values("person"))
     if group.kind in GATHERINGS:
         found |= Q(pk__in=group.memberships.filter(ends_on=None).values("person"))
     return Person.objects.filter(found, left_on=None).order_by("pk")
 
 
-def _ask_successor(work: Departing, group: Group, title: str) -> None:
+def _open_office_vacancy(work: DepartureContext, group: Group, title: str) -> None:
     own = (page for find in _successor_pages.values() if (page := find(group)))
     url, verb = next(own, (reverse("offices", args=[group.uuid]), "places.edit"))
-    subject = name_vacancy(group, title)
+    subject = build_office_vacancy_key(group, title)
     work.open_vacancy(subject, f"{group.name} {title}", place_path=group.place_path, url=url, url_verb=verb)
 
 
-def _end(work: Departing) -> None:
-    last, today = work.day - A_DAY, local_day(work.now)
-    for office in _find_offices(work.now).filter(person=work.person).select_related("group").order_by("pk"):
+def _end_offices_and_memberships(work: DepartureContext) -> None:
+    last, today = work.day - A_DAY, to_local_date(work.now)
+    for office in _list_active_offices(work.now).filter(person=work.person).select_related("group").order_by("pk"):
         work.update_rows(Office.objects.filter(pk=office.pk), ends_on=max(last, office.starts_on + A_DAY))
         group = office.group
         if group.ended_on is None and (office.ends_on is None or office.ends_on > today):
             # The newest office's primary key lets an undo recognise successors appointed afterwards.
             work.add_undo_note([office.pk, Office.objects.latest("pk").pk])
-            _ask_successor(work, group, office.title)
+            _open_office_vacancy(work, group, office.title)
             work.notify_affected(
-                _list_dependants(group, today),
+                _list_people_to_notify(group, today),
                 f"“{group.name}”的{office.title}不能再担任了，社区正在找人接替。",
                 undone=f"先前通知错了：“{group.name}”的{office.title}没有变。",
-                subject=name_vacancy(group, office.title),
+                subject=build_office_vacancy_key(group, office.title),
             )
-    for row in _find_memberships(work.now).filter(person=work.person).select_related("group").order_by("pk"):
+    for row in _list_active_memberships(work.now).filter(person=work.person).select_related("group").order_by("pk"):
         work.update_rows(Membership.objects.filter(pk=row.pk), ends_on=max(last, row.starts_on))
-        if row.group.kind == Kind.DELEGATES:
-            _ask_successor(work, row.group, "")
+        if row.group.kind == GroupKind.DELEGATES:
+            _open_office_vacancy(work, row.group, "")
 
 
-def _undo(work: Undoing) -> None:
+def _restore_offices_and_memberships(work: DepartureUndoContext) -> None:
     """Restore offices and memberships, except an office with a successor and those of a dissolved group."""
     work.exclude_from_restore(Office.objects.filter(group__ended_on__isnull=False))
     work.exclude_from_restore(Membership.objects.filter(group__ended_on__isnull=False))
@@ -94,10 +102,10 @@ def _undo(work: Undoing) -> None:
         if office is None:
             continue
         successors = Office.objects.filter(group=office.group, title=office.title, pk__gt=newest)
-        successor = successors.exclude(ends_on__lte=local_day(work.now)).order_by("pk").first()
+        successor = successors.exclude(ends_on__lte=to_local_date(work.now)).order_by("pk").first()
         if successor is not None:
             work.exclude_from_restore(Office.objects.filter(pk=key))
-            work.replaced.add(name_vacancy(office.group, office.title))
+            work.replaced.add(build_office_vacancy_key(office.group, office.title))
             said = _("%(group)s的%(title)s已由%(name)s接任，没有恢复。要换回来，请重新任命。")
             work.add_warning(
                 said % {"group": office.group.title, "title": _(office.title), "name": successor.holder_name}
@@ -105,27 +113,29 @@ def _undo(work: Undoing) -> None:
     work.put_back()
 
 
-def _preview(person: Person, now: datetime) -> Iterator[str]:
-    for office in _find_offices(now).filter(person=person).select_related("group").order_by("pk"):
+def _preview_ending_offices(person: Person, now: datetime) -> Iterator[str]:
+    for office in _list_active_offices(now).filter(person=person).select_related("group").order_by("pk"):
         yield _("职务：%(group)s %(title)s") % {"group": office.group.title, "title": _(office.title)}
 
 
 life_events.register(
     "groups",
-    Part(
+    LifeEventHandlers(
         links=(
-            ends("groups.Office.person", "its last day is the one before she left", _find_offices, Merged.ONE),
-            ends(
+            build_ending_link(
+                "groups.Office.person", "its last day is the one before she left", _list_active_offices, OnMerge.ONE
+            ),
+            build_ending_link(
                 "groups.Membership.person",
                 "that of a Party branch or a collective ends only with a death",
-                _find_memberships,
-                Merged.ONE,
+                _list_active_memberships,
+                OnMerge.ONE,
                 once=("group",),
             ),
         ),
-        end=_end,
-        undo=_undo,
+        end=_end_offices_and_memberships,
+        undo=_restore_offices_and_memberships,
         dated=True,
-        preview=_preview,
+        preview=_preview_ending_offices,
     ),
 )

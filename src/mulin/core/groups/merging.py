@@ -9,16 +9,16 @@ from django.db.models import F, Q
 from django.utils.translation import gettext as _
 
 from mulin.core.groups.models import Membership, Office
-from mulin.core.groups.queries import in_office
+from mulin.core.groups.queries import filter_offices_held_on
 from mulin.core.people import merging
-from mulin.core.people.merging import Figure, Merging, Part
+from mulin.core.people.merging import MergeContext, MergeRules, RecordFigure
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 
-def _settle(work: Merging) -> None:
+def _resolve_duplicate_memberships(work: MergeContext) -> None:
     """End the later of two memberships in one group, and likewise keep only one of two equal offices."""
-    today = local_day(work.now)
+    today = to_local_date(work.now)
     running = Membership.objects.filter(Q(ends_on=None) | Q(ends_on__gte=today))
     rows = running.filter(person__in=(work.kept, work.other)).order_by("group", "starts_on", "pk")
     groups = set[int]()
@@ -31,11 +31,11 @@ def _settle(work: Merging) -> None:
     _keep_one_office(work)
 
 
-def _keep_one_office(work: Merging) -> None:
+def _keep_one_office(work: MergeContext) -> None:
     """End the shorter of two terms in one office, and leave it with the record that is merged away."""
-    today = local_day(work.now)
+    today = to_local_date(work.now)
     held: dict[tuple[int, str], Office] = {}
-    rows = in_office(Office.objects.filter(person__in=(work.kept, work.other)), today)
+    rows = filter_offices_held_on(Office.objects.filter(person__in=(work.kept, work.other)), today)
     for row in rows.order_by(F("ends_on").desc(nulls_first=True), "starts_on", "pk"):
         if held.setdefault((row.group_id, row.title), row).person_id != row.person_id:
             last = max(row.starts_on + timedelta(days=1), today - timedelta(days=1))
@@ -43,11 +43,13 @@ def _keep_one_office(work: Merging) -> None:
             work.update_rows(Office.objects.filter(pk=row.pk), ends_on=last, person=work.other)
 
 
-def _figures(person: Person) -> Iterator[Figure]:
-    yield Figure(_("参加的组织"), person.memberships.count())
-    yield Figure(_("职务"), person.offices.count())
+def _list_group_figures(person: Person) -> Iterator[RecordFigure]:
+    yield RecordFigure(_("参加的组织"), person.memberships.count())
+    yield RecordFigure(_("职务"), person.offices.count())
 
 
-def register() -> None:
+def register_merging() -> None:
     moves = ("groups.Membership.person", "groups.Office.person")
-    merging.register("groups", Part(moves=moves, settle=_settle, figures=_figures))
+    merging.register(
+        "groups", MergeRules(moves=moves, settle=_resolve_duplicate_memberships, figures=_list_group_figures)
+    )

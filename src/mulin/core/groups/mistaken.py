@@ -10,16 +10,16 @@ from django.db import transaction
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import NAMES
-from mulin.core.places.permission import need_at
-from mulin.core.records.used import used
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.used import find_referenced_rows
 
 
-def remove_groups(*, groups: Sequence[Group], by: Viewer, now: datetime) -> dict[int, str]:  # noqa: ARG001
+def delete_unused_groups(*, groups: Sequence[Group], by: Viewer, now: datetime) -> dict[int, str]:  # noqa: ARG001
     """Delete the groups that nothing refers to; return the others with the model that refers to each."""
     for path in {group.place_path for group in groups}:
-        need_at(by, "places.edit", path)
+        require_permission_at(by, "places.edit", path)
     with transaction.atomic():
-        stay = used(groups)
+        stay = find_referenced_rows(groups)
         Group.objects.filter(pk__in=[group.pk for group in groups if group.pk not in stay]).delete()
         NAMES.changed()
     return stay
@@ -27,5 +27,5 @@ def remove_groups(*, groups: Sequence[Group], by: Viewer, now: datetime) -> dict
 
 def reopen_group(*, group: Group, by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Undo a group's dissolution; memberships and offices that ended with it stay ended."""
-    need_at(by, "places.edit", group.place_path)
+    require_permission_at(by, "places.edit", group.place_path)
     Group.objects.filter(pk=group.pk).update(ended_on=None)

@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core import language
 
 
-class Kind(models.TextChoices):
+class GroupKind(models.TextChoices):
     """The type of a group: committee, Party branch, association, property manager and so on."""
 
     COMMITTEE = "committee", _("居（村）委会")
@@ -27,7 +27,7 @@ class Kind(models.TextChoices):
     COLLECTIVE = "collective", _("集体经济组织")
 
 
-class Level(models.IntegerChoices):
+class EscalationLevel(models.IntegerChoices):
     """The level at which a group answers when a matter is escalated."""
 
     UNIT = 0, _("责任单位")
@@ -41,7 +41,7 @@ class Group(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     key = models.CharField(max_length=60, unique=True)
-    kind = models.CharField(max_length=12, choices=Kind.choices)
+    kind = models.CharField(max_length=12, choices=GroupKind.choices)
     name = models.CharField(max_length=80)
     name_key = models.CharField(max_length=80, db_index=True)
     name_en = models.CharField(max_length=120, blank=True)
@@ -49,7 +49,7 @@ class Group(models.Model):
     place_path = models.CharField(max_length=120, db_index=True)
     parent = models.ForeignKey("self", on_delete=models.PROTECT, null=True, blank=True, related_name="parts")
     answers = models.BooleanField(default=False)
-    level = models.PositiveSmallIntegerField(choices=Level.choices, default=Level.UNIT)
+    level = models.PositiveSmallIntegerField(choices=EscalationLevel.choices, default=EscalationLevel.UNIT)
     phone = models.CharField(max_length=40, blank=True)
     hours = models.CharField(max_length=80, blank=True)
     ended_on = models.DateField(null=True, blank=True)
@@ -60,7 +60,7 @@ class Group(models.Model):
     @property
     def title(self) -> str:
         """The group's name in the user's language, if it has one in that language."""
-        return language.title(self.name, self.name_en)
+        return language.choose_localized_name(self.name, self.name_en)
 
 
 class Membership(models.Model):

@@ -38,8 +38,8 @@ class MembershipPolicy:
         return viewer.can("places.edit", row.group.place_path)
 
 
-def register() -> None:
+def register_policies() -> None:
     gate.register(Group, GroupPolicy())
     gate.register(Membership, MembershipPolicy())
     # People must know who holds an office.
-    gate.register(Office, gate.Public("places.edit", "group__place_path"))
+    gate.register(Office, gate.PublicPolicy("places.edit", "group__place_path"))

@@ -9,46 +9,48 @@ from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.groups.models import Group, Kind, Membership, Office
-from mulin.core.language import Names
+from mulin.core.groups.models import Group, GroupKind, Membership, Office
+from mulin.core.language import NameTranslator
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key
-from mulin.core.places.queries import community_path
+from mulin.core.places.normal import build_name_key
+from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal
 
-_ORDER = {Kind.COMMITTEE: 0, Kind.PROPERTY: 1, Kind.UNIT: 2, Kind.BUREAU: 4, Kind.OFFICE: 5}
+_ORDER = {GroupKind.COMMITTEE: 0, GroupKind.PROPERTY: 1, GroupKind.UNIT: 2, GroupKind.BUREAU: 4, GroupKind.OFFICE: 5}
 _OTHER = 3
-NAMES = Names("mulin.groups-in-english", Group.objects.all)
+NAMES = NameTranslator("mulin.groups-in-english", Group.objects.all)
 
 
-def units() -> QuerySet[Group]:
+def list_responsible_units() -> QuerySet[Group]:
     """Return every group that can own a commitment today."""
     return Group.objects.filter(answers=True, ended_on=None)
 
 
-def units_for(path: str) -> list[Group]:
+def list_units_for_place(path: str) -> list[Group]:
     """Return the units responsible at a place: committee and property manager first, the street's last.
 
     A unit of one compound is left out for another; for a whole community all of its units are returned.
     """
-    home, root = community_path(path), path.partition("/")[0] + "/"
-    rows = units().filter(Q(place_path__startswith=home) | Q(place_path=root))
+    home, root = get_community_path(path), path.partition("/")[0] + "/"
+    rows = list_responsible_units().filter(Q(place_path__startswith=home) | Q(place_path=root))
     near = [group for group in rows if path.startswith(group.place_path) or group.place_path.startswith(path)]
-    return sorted(near, key=lambda group: (group.place_path == root, _ORDER.get(Kind(group.kind), _OTHER), group.pk))
+    return sorted(
+        near, key=lambda group: (group.place_path == root, _ORDER.get(GroupKind(group.kind), _OTHER), group.pk)
+    )
 
 
-def unit_named(name: str, place: Place) -> Group | None:
+def find_unit_by_name(name: str, place: Place) -> Group | None:
     """Return the responsible unit with exactly this name at a place; None if there is none or several."""
-    key = name_key(name)
-    found = [group for group in units_for(place.path) if group.name_key == key]
+    key = build_name_key(name)
+    found = [group for group in list_units_for_place(place.path) if group.name_key == key]
     return found[0] if len(found) == 1 else None
 
 
-def committee_of(place_path: str) -> Group:
+def get_community_committee(place_path: str) -> Group:
     """Return the committee (居委会, 村委会) of the community that contains a place; refuse if none exists."""
     found = (
-        Group.objects.filter(kind=Kind.COMMITTEE, place_path=community_path(place_path), ended_on=None)
+        Group.objects.filter(kind=GroupKind.COMMITTEE, place_path=get_community_path(place_path), ended_on=None)
         .order_by("pk")
         .first()
     )
@@ -57,27 +59,27 @@ def committee_of(place_path: str) -> Group:
     return found
 
 
-def office_of_street() -> Group:
+def get_subdistrict_office() -> Group:
     """Return the sub-district office, which is responsible when no other unit is."""
-    found = Group.objects.filter(kind=Kind.OFFICE, ended_on=None).order_by("pk").first()
+    found = Group.objects.filter(kind=GroupKind.OFFICE, ended_on=None).order_by("pk").first()
     if found is None:
         raise Refusal(_("还没有登记街道办事处，请先登记。"))
     return found
 
 
-def officers(group: Group, today: date) -> QuerySet[Office]:
+def list_office_holders(group: Group, today: date) -> QuerySet[Office]:
     """Return a group's offices that are held on a day; an office's last day still counts."""
     rows = Office.objects.filter(group=group)
-    return in_office(rows, today).order_by("starts_on", "pk")
+    return filter_offices_held_on(rows, today).order_by("starts_on", "pk")
 
 
-def in_office(rows: QuerySet[Office], today: date) -> QuerySet[Office]:
+def filter_offices_held_on(rows: QuerySet[Office], today: date) -> QuerySet[Office]:
     """Narrow a queryset to the offices held on a day by a person who has not left."""
     rows = rows.filter(Q(person__left_on=None) | Q(person__left_on__gt=today), person__merged_into=None)
     return rows.filter(starts_on__lte=today).filter(Q(ends_on__isnull=True) | Q(ends_on__gte=today))
 
 
-def run_by(viewer: Viewer, today: date) -> QuerySet[Group]:
+def list_groups_managed_by(viewer: Viewer, today: date) -> QuerySet[Group]:
     """Return the groups that the viewer may manage on a day, as an office holder or as the unit's staff.
 
     Signing in with a neighbour card is enough. That grants no permission, so the viewer reads no address or
@@ -87,38 +89,38 @@ def run_by(viewer: Viewer, today: date) -> QuerySet[Group]:
     hers = Q(uuid__in=viewer.groups)
     if viewer.person:
         offices = Office.objects.filter(person__uuid=viewer.person, person__left_on=None)
-        hers |= Q(pk__in=in_office(offices, today).values("group"))
+        hers |= Q(pk__in=filter_offices_held_on(offices, today).values("group"))
     return Group.objects.filter(hers).filter(Q(ended_on=None) | Q(ended_on__gt=today))
 
 
-def runs(viewer: Viewer, group: Group, today: date) -> bool:
+def may_manage_group(viewer: Viewer, group: Group, today: date) -> bool:
     """Return whether the viewer may manage a group's affairs on a day."""
-    return bool(viewer.person or viewer.groups) and run_by(viewer, today).filter(pk=group.pk).exists()
+    return bool(viewer.person or viewer.groups) and list_groups_managed_by(viewer, today).filter(pk=group.pk).exists()
 
 
-def offices_near(place_path: str, today: date) -> QuerySet[Office]:
+def list_local_offices(place_path: str, today: date) -> QuerySet[Office]:
     """Return the offices held in a community's groups and then the street's: the decision makers to invite."""
-    home, root = community_path(place_path), place_path.partition("/")[0] + "/"
+    home, root = get_community_path(place_path), place_path.partition("/")[0] + "/"
     rows = Office.objects.filter(Q(group__place_path__startswith=home) | Q(group__place_path=root))
     street_last = Case(When(group__place_path=root, then=Value(1)), default=Value(0), output_field=IntegerField())
-    return in_office(rows, today).select_related("group").order_by(street_last, "group__name", "pk")
+    return filter_offices_held_on(rows, today).select_related("group").order_by(street_last, "group__name", "pk")
 
 
-def members(group: Group, today: date, *, viewer: Viewer) -> QuerySet[Membership]:
+def list_group_memberships(group: Group, today: date, *, viewer: Viewer) -> QuerySet[Membership]:
     """Return a group's memberships on a day that the viewer may see."""
     rows = Membership.objects.filter(group=group, starts_on__lte=today)
     rows = rows.filter(Q(ends_on__isnull=True) | Q(ends_on__gte=today))
-    return gate.visible(rows, viewer, "list").select_related("person").order_by("starts_on", "pk")
+    return gate.filter_visible(rows, viewer, "list").select_related("person").order_by("starts_on", "pk")
 
 
-def listed(viewer: Viewer, *, verb: str) -> QuerySet[Group]:
+def list_groups_in_scope(viewer: Viewer, *, verb: str) -> QuerySet[Group]:
     """Return the groups where the viewer has this permission, and street-wide ones, by place and name."""
     near = viewer.build_scope_filter(verb) | Q(place__kind=PlaceKind.STREET)
-    rows = gate.visible(Group.objects.filter(near, ended_on=None), viewer, "list").select_related("place")
+    rows = gate.filter_visible(Group.objects.filter(near, ended_on=None), viewer, "list").select_related("place")
     return rows.order_by("place_path", "kind", "name", "pk")
 
 
-def search(text: str, *, viewer: Viewer, within: str = "") -> QuerySet[Group]:
+def search_groups(text: str, *, viewer: Viewer, within: str = "") -> QuerySet[Group]:
     """Return the groups whose normalised name contains the text."""
-    rows = Group.objects.filter(ended_on=None, name_key__contains=name_key(text), place_path__startswith=within)
-    return gate.visible(rows, viewer, "search").order_by("place_path", "pk")
+    rows = Group.objects.filter(ended_on=None, name_key__contains=build_name_key(text), place_path__startswith=within)
+    return gate.filter_visible(rows, viewer, "search").order_by("place_path", "pk")

@@ -8,10 +8,10 @@ from django.db.models import QuerySet
 
 from mulin.core.groups.models import Group, Membership
 from mulin.core.places.models import Kind
-from mulin.core.places.queries import COMMUNITIES, community_title
+from mulin.core.places.queries import COMMUNITIES, get_community_title
 
 
-def group_table(rows: QuerySet[Group]) -> Iterator[tuple[object, ...]]:
+def build_group_export_rows(rows: QuerySet[Group]) -> Iterator[tuple[object, ...]]:
     """Yield the heading and one row per group for a spreadsheet."""
     yield "名称", "类别", "社区", "代号", "电话", "办公时间", "英文名", "承接事项"
     for row in rows.select_related("place").iterator(chunk_size=2000):
@@ -20,8 +20,8 @@ def group_table(rows: QuerySet[Group]) -> Iterator[tuple[object, ...]]:
         yield row.name, row.get_kind_display(), where, row.key, row.phone, row.hours, row.name_en, answers
 
 
-def member_table(rows: QuerySet[Membership]) -> Iterator[tuple[object, ...]]:
+def build_member_export_rows(rows: QuerySet[Membership]) -> Iterator[tuple[object, ...]]:
     """Yield the heading and one row per member of a group for a spreadsheet."""
     yield "姓名", "社区", "哪天参加"
     for row in rows:
-        yield row.person.name, community_title(row.person.place_path), row.starts_on
+        yield row.person.name, get_community_title(row.person.place_path), row.starts_on

@@ -10,45 +10,45 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.groups.actions import check_day
-from mulin.core.groups.eligibility import need_eligible
+from mulin.core.groups.actions import require_plausible_year
+from mulin.core.groups.eligibility import require_eligible_for_office
 from mulin.core.groups.models import Office
-from mulin.core.groups.serving import need_independent
+from mulin.core.groups.serving import require_supervisor_independence
 from mulin.core.records.day_corrections import (
-    Source,
-    TypedDay,
-    list_column_days,
+    CorrectableDate,
+    CorrectableDateSource,
+    list_column_dates,
     register,
 )
-from mulin.core.records.writing import Writer
-from mulin.core.refusals import need
+from mulin.core.records.writing import RegisterWriter
+from mulin.core.refusals import require
 
 
-def _list_days(row: Office) -> list[TypedDay]:
-    days = list_column_days(row, starts_on=_("任期第一天"), ends_on=_("任期最后一天"))
+def _list_term_dates(row: Office) -> list[CorrectableDate]:
+    days = list_column_dates(row, starts_on=_("任期第一天"), ends_on=_("任期最后一天"))
     return [replace(day, planned=True) for day in days]
 
 
-def _follow(row: Office, was: Mapping[str, Any], _writer: Writer) -> None:
+def _save_corrected_term(row: Office, was: Mapping[str, Any], _writer: RegisterWriter) -> None:
     """Validate and save an office's corrected dates; days added to the term are checked like a new term."""
     first, last, day = row.starts_on, row.ends_on, timedelta(days=1)
     for one in filter(None, (first, last)):
-        check_day(one)
-    need(last is None or first < last, _("任期结束要在开始之后。"))
+        require_plausible_year(one)
+    require(last is None or first < last, _("任期结束要在开始之后。"))
     gained = [(first, was["starts_on"] - day)] if first < was.get("starts_on", first) else []
     gained += [(was["ends_on"] + day, last)] if last and last > was.get("ends_on", last) else []
     for since, until in gained:
-        need_independent(row.group, row.person, row.holder_name, since, until)
-        need_eligible(row.group, row.person, since, until)
+        require_supervisor_independence(row.group, row.person, row.holder_name, since, until)
+        require_eligible_for_office(row.group, row.person, since, until)
     row.save(update_fields=["starts_on", "ends_on"])
 
 
 register(
     Office,
-    Source(
+    CorrectableDateSource(
         may_correct=lambda row, by: by.can("places.edit", row.group.place_path),
-        list_days=_list_days,
-        follow=_follow,
+        list_days=_list_term_dates,
+        follow=_save_corrected_term,
         note=_("任期是公开的。更正记录在这个组织的页面上。"),
         shown_on=attrgetter("group"),
     ),

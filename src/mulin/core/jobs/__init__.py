@@ -30,10 +30,10 @@ if TYPE_CHECKING:
     from mulin.core.gate import Viewer
     from mulin.core.jobs.models import Job
 
-__all__ = ["ask", "register"]
+__all__ = ["enqueue_job", "register"]
 
 
-def ask(
+def enqueue_job(
     kind: str,
     *,
     by: Viewer,
@@ -45,4 +45,4 @@ def ask(
     """Queue a job in the caller's transaction; the same key gives the same job (see `jobs.asking`)."""
     from mulin.core.jobs import asking  # noqa: PLC0415 - tables are there only once Django is set up
 
-    return asking.ask(kind, by=by, now=now, key=key, facts=facts, at=at)
+    return asking.enqueue_job(kind, by=by, now=now, key=key, facts=facts, at=at)

@@ -14,4 +14,4 @@ class JobsConfig(AppConfig):
         """Register the access policy of jobs."""
         from mulin.core.jobs import policies  # noqa: PLC0415
 
-        policies.register()
+        policies.register_policies()

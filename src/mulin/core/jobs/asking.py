@@ -13,16 +13,16 @@ from django.utils.translation import gettext as _
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.jobs import plain
-from mulin.core.jobs.kinds import find
+from mulin.core.jobs.kinds import find_job_type
 from mulin.core.jobs.models import Job, State
 from mulin.core.refusals import Refusal
 
-KEPT = timedelta(days=90)
-FARTHEST = timedelta(days=1)  # no job is asked for, and no lease given, further ahead
+FINISHED_JOB_RETENTION = timedelta(days=90)
+MAX_LEAD_TIME = timedelta(days=1)  # no job is asked for, and no lease given, further ahead
 GRACE = timedelta(minutes=5)
 
 
-def ask(
+def enqueue_job(
     kind: str,
     *,
     by: Viewer,
@@ -42,14 +42,14 @@ def ask(
     ValueError
         The facts hold words.
     """
-    if find(kind) is None:
+    if find_job_type(kind) is None:
         raise LookupError(f"no kind of job is called {kind}")
     row = Job(
         kind=kind,
         key=key or None,
         asked_by=by.ref,
         language=get_language() or "",
-        facts=plain.write(facts or {}),
+        facts=plain.serialize_job_data(facts or {}),
         asked_at=now,
         due_at=at or now,
     )
@@ -67,30 +67,32 @@ def ask(
     return row
 
 
-def again(job: Job, *, by: Viewer, now: datetime) -> None:
+def retry_failed_job(job: Job, *, by: Viewer, now: datetime) -> None:
     """Queue a failed job again, to resume after its last finished step."""
-    gate.need(by, "retry", job)
+    gate.require_permission(by, "retry", job)
     fresh = {"failures": 0, "lost": 0, "failure": "", "refused": False, "ended_at": None}
     if not Job.objects.filter(pk=job.pk, state=State.FAILED).update(state=State.WAITING, due_at=now, **fresh):
         raise Refusal(_("这件事不用再来一次：它在做，或者已经做好了。"))
 
 
-def set_right(*, now: datetime) -> int:
+def reset_far_future_jobs(*, now: datetime) -> int:
     """Reschedule jobs that a clock running far ahead has postponed, and return how many.
 
     Once the clock is right they would wait for the day it showed: those it made due, and those whose worker
     was killed under a lease of that day. A live worker writes a new lease with its next step.
     """
-    late = now + FARTHEST
+    late = now + MAX_LEAD_TIME
     if not Job.objects.filter(Q(due_at__gt=late) | Q(lease_until__gt=late)).exists():
         return 0
     due = Job.objects.filter(state=State.WAITING, due_at__gt=late).update(due_at=now)
     return due + Job.objects.filter(state=State.RUNNING, lease_until__gt=late).update(lease_until=now + GRACE)
 
 
-def sweep(*, now: datetime) -> int:
+def delete_old_jobs(*, now: datetime) -> int:
     """Delete jobs that ended more than 90 days ago, and return how many."""
-    if not Job.objects.filter(ended_at__lt=now - KEPT).exists():
+    if not Job.objects.filter(ended_at__lt=now - FINISHED_JOB_RETENTION).exists():
         return 0
-    gone, _each = Job.objects.filter(state__in=[State.DONE, State.FAILED], ended_at__lt=now - KEPT).delete()
+    gone, _each = Job.objects.filter(
+        state__in=[State.DONE, State.FAILED], ended_at__lt=now - FINISHED_JOB_RETENTION
+    ).delete()
     return gone

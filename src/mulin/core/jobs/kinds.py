@@ -14,13 +14,13 @@ from mulin.core.registry import Registry
 
 if TYPE_CHECKING:  # the package imports this module before Django has loaded models
     from mulin.core.jobs.models import Job
-    from mulin.core.jobs.work import Work
+    from mulin.core.jobs.work import JobRun
 
 Text = str | Promise
 
 
 @dataclass(frozen=True)
-class Kind:
+class JobType:
     """A type of background job.
 
     `title_for` names one job more exactly; `tells` gives labels for the counters that a job reports;
@@ -28,7 +28,7 @@ class Kind:
     """
 
     name: str
-    run: Callable[[Work], None]
+    run: Callable[[JobRun], None]
     title: Text
     title_for: Callable[[Job], Text] | None = None
     tells: Mapping[str, Text] = field(default_factory=dict)
@@ -37,12 +37,12 @@ class Kind:
     attempts: int = 5
 
 
-_kinds: Registry[str, Kind] = Registry()
+_kinds: Registry[str, JobType] = Registry()
 
 
 def register(
     name: str,
-    run: Callable[[Work], None],
+    run: Callable[[JobRun], None],
     *,
     title: Text,
     title_for: Callable[[Job], Text] | None = None,
@@ -53,37 +53,37 @@ def register(
 ) -> None:
     """Register a job type, replacing one of the same name.
 
-    `lease` must be longer than one step and the computing before it, unless that is done in `Work.held()`.
+    `lease` must be longer than one step and the computing before it, unless that is done in `JobRun.held()`.
     `attempts` is how often a job may fail, or be killed without finishing a step, before it is given up.
     """
-    _kinds.add(name, Kind(name, run, title, title_for, dict(tells or {}), leads_to, lease, attempts))
+    _kinds.add(name, JobType(name, run, title, title_for, dict(tells or {}), leads_to, lease, attempts))
 
 
-def known() -> dict[str, Kind]:
+def get_job_types() -> dict[str, JobType]:
     """Return every registered job type by name."""
     return dict(_kinds)
 
 
-def find(name: str) -> Kind | None:
+def find_job_type(name: str) -> JobType | None:
     """Return the job type with this name, or None if no installed code registers it."""
     return _kinds.get(name)
 
 
-def title_of(job: Job) -> Text:
+def get_job_title(job: Job) -> Text:
     """Return the title of a job, for display."""
-    kind = find(job.kind)
+    kind = find_job_type(job.kind)
     if kind is None:
         return job.kind
     return kind.title_for(job) if kind.title_for else kind.title
 
 
-def figures_of(job: Job) -> list[tuple[Text, Any]]:
+def list_job_counters(job: Job) -> list[tuple[Text, Any]]:
     """Return the counters that a job reported, with their labels."""
-    kind, told = find(job.kind), json.loads(job.told)
+    kind, told = find_job_type(job.kind), json.loads(job.told)
     return [(word, told[name]) for name, word in (kind.tells if kind else {}).items() if name in told]
 
 
-def onward_from(job: Job) -> tuple[str, Text] | None:
+def find_job_result_link(job: Job) -> tuple[str, Text] | None:
     """Return the URL and label of the page to go on to after a job, or None."""
-    kind = find(job.kind)
+    kind = find_job_type(job.kind)
     return kind.leads_to(job) if kind and kind.leads_to else None

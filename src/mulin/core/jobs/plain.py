@@ -10,20 +10,20 @@ from mulin import canon
 _CODE = re.compile(r"[A-Za-z0-9:/_.+-]{0,120}")
 
 
-def _check(value: Any) -> None:
+def _reject_free_text(value: Any) -> None:
     if isinstance(value, str):
         if not _CODE.fullmatch(value):
             raise ValueError("a job keeps ids and figures, no words")
     elif isinstance(value, list | tuple):
         for one in value:
-            _check(one)
+            _reject_free_text(one)
     elif isinstance(value, dict):
         for name, one in value.items():
-            _check(name)
-            _check(one)
+            _reject_free_text(name)
+            _reject_free_text(one)
 
 
-def write(value: dict[str, Any]) -> str:
+def serialize_job_data(value: dict[str, Any]) -> str:
     """Serialise a job's arguments, cursor or counters as canonical JSON, rejecting free text.
 
     Raises
@@ -33,11 +33,11 @@ def write(value: dict[str, Any]) -> str:
 
     Examples
     --------
-    >>> write({"upload": "5a0e1c", "row": 200})
+    >>> serialize_job_data({"upload": "5a0e1c", "row": 200})
     '{"row":200,"upload":"5a0e1c"}'
-    >>> write({"name": "Wang Guifang"})
+    >>> serialize_job_data({"name": "Wang Guifang"})
     Traceback (most recent call last):
     ValueError: a job keeps ids and figures, no words
     """
-    _check(value)
+    _reject_free_text(value)
     return canon.dumps(value)

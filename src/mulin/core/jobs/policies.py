@@ -27,5 +27,5 @@ class JobPolicy:
         return verb == "retry" and viewer.can_somewhere(RUN)
 
 
-def register() -> None:
+def register_policies() -> None:
     gate.register(Job, JobPolicy())

@@ -7,4 +7,4 @@ from django.urls import path
 from mulin.core.jobs import views
 
 app_name = "jobs"
-urlpatterns = [path("jobs/<uuid:uuid>/", views.progress, name="progress")]
+urlpatterns = [path("jobs/<uuid:uuid>/", views.show_job_progress, name="progress")]

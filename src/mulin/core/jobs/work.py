@@ -1,4 +1,4 @@
-"""The `Work` object, which gives a running job's function its arguments and its transactional steps."""
+"""The `JobRun` object, which gives a running job's function its arguments and its transactional steps."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from django.db import Error, connection, connections, transaction
 from mulin.core.jobs import plain
 from mulin.core.jobs.models import Job, State
 
-HELD = 0.5  # seconds of writing after which a job lets others write
-ROOM = 0.2  # and for how long: whoever waits for SQLite's one writer looks every tenth of a second
+MAX_WRITE_SECONDS = 0.5  # seconds of writing after which a job lets others write
+YIELD_SECONDS = 0.2  # and for how long: whoever waits for SQLite's one writer looks every tenth of a second
 log = logging.getLogger(__name__)
 
 
@@ -35,7 +35,7 @@ class ForAnotherServer(Exception):  # noqa: N818 - named by what it is
 
 
 @dataclass
-class Step:
+class JobStep:
     """The progress and cursor that a job step saves at its end; the step's body may still change them."""
 
     done: int
@@ -43,7 +43,7 @@ class Step:
     cursor: dict[str, Any] = field(default_factory=dict)
 
 
-class Work:
+class JobRun:
     """One worker's run of a job, under a lease."""
 
     def __init__(
@@ -62,7 +62,7 @@ class Work:
 
     def report_counters(self, **figures: Any) -> None:
         """Report counters of the job; they are saved at the end of the next step or of the job."""
-        plain.write(figures)
+        plain.serialize_job_data(figures)
         self._told.update(figures)
 
     @property
@@ -71,10 +71,10 @@ class Work:
         return dict(self._told)
 
     @contextmanager
-    def step(self, *, done: int | None = None, size: int | None = None, **cursor: Any) -> Iterator[Step]:
+    def step(self, *, done: int | None = None, size: int | None = None, **cursor: Any) -> Iterator[JobStep]:
         """Run one job step in a transaction: check the lease, do the work, then save progress and renew the lease.
 
-        Values of `cursor` stand in `Work.cursor` afterwards, here and in whoever takes the job after this worker was
+        Values of `cursor` stand in `JobRun.cursor` afterwards, here and in whoever takes the job after this worker was
         killed. An effect outside of a step is not protected.
 
         Raises
@@ -86,7 +86,7 @@ class Work:
         """
         if self._stopping():
             raise Stopped
-        step = Step(
+        step = JobStep(
             self.job.done if done is None else done,
             self.job.size if size is None else size,
             {**self.cursor, **cursor},
@@ -98,8 +98,8 @@ class Work:
             self.update_job_row(
                 done=step.done,
                 size=step.size,
-                cursor=plain.write(step.cursor),
-                told=plain.write(self._told),
+                cursor=plain.serialize_job_data(step.cursor),
+                told=plain.serialize_job_data(self._told),
                 lost=0,
                 lease_until=self._clock() + self._lease,
             )
@@ -110,9 +110,9 @@ class Work:
     def _yield_to_other_writers(self, held: float) -> None:
         """Pause between steps on SQLite, so that a page that needs to write does not wait for the whole job."""
         self._held += held
-        if connection.vendor == "sqlite" and self._held >= HELD:
+        if connection.vendor == "sqlite" and self._held >= MAX_WRITE_SECONDS:
             self._held = 0.0
-            time.sleep(ROOM)
+            time.sleep(YIELD_SECONDS)
 
     @contextmanager
     def held(self) -> Iterator[None]:

@@ -30,25 +30,25 @@ class MeetingsConfig(AppConfig):
         from mulin.core.meetings.actions.calling import on_meeting_wanted  # noqa: PLC0415
         from mulin.core.meetings.actions.informing import STRUCK_OFF  # noqa: PLC0415
         from mulin.core.meetings.models import Attendance  # noqa: PLC0415
-        from mulin.core.meetings.rooms import booked  # noqa: PLC0415
+        from mulin.core.meetings.rooms import list_meeting_bookings  # noqa: PLC0415
         from mulin.core.notifications import appointments, bare_names, kinds  # noqa: PLC0415
         from mulin.core.people import taking_part  # noqa: PLC0415
         from mulin.core.places import bookings  # noqa: PLC0415
         from mulin.core.records import entry_text as records_entry_text  # noqa: PLC0415
 
-        policies.register()
-        personal_data.register()
-        merging.register()
-        retention.register()
-        post_migrate.connect(defaults.provide, sender=self)
-        records_entry_text.register(("meeting",), entry_text.tell)
-        checks.register()
-        arrangements.register()
-        owed.register()
+        policies.register_policies()
+        personal_data.register_personal_data()
+        merging.register_merging()
+        retention.register_retention()
+        post_migrate.connect(defaults.install_shipped_procedures, sender=self)
+        records_entry_text.register(("meeting",), entry_text.describe_meeting_entry)
+        checks.register_checks()
+        arrangements.register_room_watch()
+        owed.register_tasks()
         came = Attendance.objects.values_list("person", flat=True)
         taking_part.register("meetings", lambda span: came.filter(**span.build_range_lookups("came_at")))
-        bookings.register("meetings", booked)
+        bookings.register("meetings", list_meeting_bookings)
         events.subscribe(events.MeetingWanted, on_meeting_wanted)
-        appointments.register(styles.MEETING)
+        appointments.register(styles.MEETING_WORDING)
         kinds.register(STRUCK_OFF)
         bare_names.register("meetings", audience.find_listed_names)

@@ -12,31 +12,31 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.meetings import audience, rules
 from mulin.core.meetings.models import Meeting
 from mulin.core.notifications import watching
-from mulin.core.notifications.actions import Draft
-from mulin.core.notifications.kinds import Wording
-from mulin.core.notifications.short_forms import Short
+from mulin.core.notifications.actions import Addressee
+from mulin.core.notifications.kinds import MessageWording
+from mulin.core.notifications.short_forms import ShortMessage
 from mulin.core.notifications.watching import Arrangement, Cause, Obstacle
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
-from mulin.core.places.open_days import HoursHistory, is_closed
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import lines_of
+from mulin.core.places.open_days import HoursHistory, is_permanently_closed
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import load_thread_entries
 
 
 def _list_recipients(meeting: Meeting) -> list[audience.Recipient]:
-    state = rules.fold(lines_of(meeting.thread))
+    state = rules.fold_meeting_entries(load_thread_entries(meeting.thread))
     return audience.list_called(meeting, state) if state else []
 
 
-def _list_people(meeting: Meeting) -> list[Person]:
+def _list_concerned_people(meeting: Meeting) -> list[Person]:
     return [one.draft.person for one in _list_recipients(meeting) if one.draft.person]
 
 
-def _list_others(meeting: Meeting) -> list[tuple[str, Draft]]:
+def _list_others(meeting: Meeting) -> list[tuple[str, Addressee]]:
     return [(one.app, one.draft) for one in _list_recipients(meeting) if one.draft.person is None]
 
 
-def list_arrangements(now: datetime) -> Iterator[Arrangement]:
+def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
     """Yield each upcoming meeting that has a booked room, with any obstacle to using the room."""
     called = Meeting.objects.filter(state=Meeting.State.NOTICED, starts_at__gt=now, facility__isnull=False)
     meetings = list(called.select_related("facility", "thread").order_by("starts_at", "pk"))
@@ -44,32 +44,37 @@ def list_arrangements(now: datetime) -> Iterator[Arrangement]:
     for meeting in meetings:
         room, starts, obstacle = meeting.facility, meeting.starts_at, None
         assert room and starts  # noqa: S101, PT018 - by the filter
-        title = audience.brief(meeting.title)
-        if is_closed(room, local_day(starts)):
+        title = audience.shorten_title(meeting.title)
+        if is_permanently_closed(room, to_local_date(starts)):
             text = f"“{title}”原定的{room.name}停用了。请先别去，社区定好地方再通知您。"
-            obstacle = Obstacle(Cause.ROOM_CLOSED, Wording(text, Short(f"{room.name}停用了，请先别去", title=title)))
+            obstacle = Obstacle(
+                Cause.ROOM_CLOSED, MessageWording(text, ShortMessage(f"{room.name}停用了，请先别去", title=title))
+            )
         elif history.is_now_outside_hours(
             room, starts, starts + timedelta(hours=meeting.hours), arranged_at=meeting.thread.opened_at
         ):
-            obstacle = watching.warn_of_hours(title, room.name)
+            obstacle = watching.build_opening_hours_obstacle(title, room.name)
         yield Arrangement(
             key=f"{meeting.thread.number}/{room.uuid}",
             title=meeting.title,
             detail=_("会议"),
-            day=local_day(starts),
+            day=to_local_date(starts),
             place_path=meeting.place_path,
             url=reverse("meetings:keep", args=[meeting.thread.number]),
             rests_on={(Facility, room.pk)},
             obstacle=obstacle,
-            people=partial(_list_people, meeting),
+            people=partial(_list_concerned_people, meeting),
             others=partial(_list_others, meeting),
-            all_clear=Wording(
-                f"{room.name}又能用了，“{title}”照常在那里开。", Short(f"{room.name}又能用了，照常开会", title=title)
+            all_clear=MessageWording(
+                f"{room.name}又能用了，“{title}”照常在那里开。",
+                ShortMessage(f"{room.name}又能用了，照常开会", title=title),
             ),
-            all_clear_after=watching.clear_hours(title, room.name),
+            all_clear_after=watching.build_opening_hours_all_clear(title, room.name),
         )
 
 
-def register() -> None:
+def register_room_watch() -> None:
     """Register the watch for meetings whose room becomes unavailable."""
-    watching.register(watching.Watch("meetings.setback", _("调整受影响的会议"), "meeting.call", list_arrangements))
+    watching.register(
+        watching.ArrangementWatch("meetings.setback", _("调整受影响的会议"), "meeting.call", list_meeting_arrangements)
+    )

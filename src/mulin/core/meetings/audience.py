@@ -15,16 +15,16 @@ from django.utils.text import Truncator
 
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Listed, Meeting
-from mulin.core.meetings.personal_data import GONE
+from mulin.core.meetings.personal_data import ERASED_NAME
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import bare_names, direct, following
-from mulin.core.notifications.actions import PLAIN, Details, Draft
+from mulin.core.notifications.actions import NO_DETAILS, Addressee, MessageDetails
 from mulin.core.notifications.models import BY_NAME
 from mulin.core.registry import Registry
 
 
 @dataclass(frozen=True)
-class Topics:
+class AgendaTopics:
     """Agenda items as (number of the meeting, order), and the register numbers they are about."""
 
     place_path: str
@@ -37,7 +37,7 @@ class Topics:
 class Recipient:
     """A person or unit to notify; with `follows_matter` they already hear of the matter's own entries."""
 
-    draft: Draft
+    draft: Addressee
     app: str = direct.APP
     follows_matter: bool = False
 
@@ -47,11 +47,11 @@ class Recipient:
         return self.draft.person.pk if self.draft.person else self.draft.number
 
 
-Source = Callable[[Topics], Iterable[Recipient]]
-_sources: Registry[str, Source] = Registry()
+RecipientSource = Callable[[AgendaTopics], Iterable[Recipient]]
+_sources: Registry[str, RecipientSource] = Registry()
 
 
-def register(name: str, source: Source) -> None:
+def register(name: str, source: RecipientSource) -> None:
     """Register an app's function that lists the people concerned by agenda topics."""
     _sources.add(name, source)
 
@@ -61,21 +61,23 @@ def find_listed_names(lines: Collection[UUID]) -> Iterable[tuple[UUID, str]]:
     return Listed.objects.filter(uuid__in=lines).values_list("uuid", "name")
 
 
-def _asked(meeting: Meeting, state: rules.Meeting) -> Iterator[Draft]:
+def _list_roll_and_invitee_drafts(meeting: Meeting, state: rules.MeetingState) -> Iterator[Addressee]:
     for line in meeting.roll.select_related("person").order_by("pk") if state.roll else ():
         if line.person:
-            yield direct.to_person(line.person)
-        elif line.name != GONE:
+            yield direct.build_person_addressee(line.person)
+        elif line.name != ERASED_NAME:
             yield bare_names.address_line(line.uuid, meeting.place_path)
     joins = ["office__group", "office__person"] if any(one.office for one in state.invited.values()) else []
     for row in meeting.invitations.select_related("unit", *joins).order_by("pk") if state.invited else ():
         if row.office and row.office.person:
-            yield direct.to_person(row.office.person)
+            yield direct.build_person_addressee(row.office.person)
         elif unit := row.office.group if row.office else row.unit:
-            yield direct.to_unit(unit, meeting.place_path)
+            yield direct.build_unit_addressee(unit, meeting.place_path)
 
 
-def of(meeting: Meeting, state: rules.Meeting, orders: Iterable[int], numbers: Iterable[str] = ()) -> list[Recipient]:
+def list_meeting_recipients(
+    meeting: Meeting, state: rules.MeetingState, orders: Iterable[int], numbers: Iterable[str] = ()
+) -> list[Recipient]:
     """List everybody concerned by the given agenda items or further register numbers, each once.
 
     Bare names are left out: a worker has to search for them, which is asked of her only for the date.
@@ -83,16 +85,16 @@ def of(meeting: Meeting, state: rules.Meeting, orders: Iterable[int], numbers: I
     return [one for one in _list_concerned(meeting, state, orders, numbers) if not one.draft.number.startswith(BY_NAME)]
 
 
-def list_called(meeting: Meeting, state: rules.Meeting) -> list[Recipient]:
+def list_called(meeting: Meeting, state: rules.MeetingState) -> list[Recipient]:
     """List everybody who must know when and where a meeting takes place, each once."""
     return _list_concerned(meeting, state, state.items, ())
 
 
 def _list_concerned(
-    meeting: Meeting, state: rules.Meeting, orders: Iterable[int], numbers: Iterable[str]
+    meeting: Meeting, state: rules.MeetingState, orders: Iterable[int], numbers: Iterable[str]
 ) -> list[Recipient]:
     items = {order: state.items[order] for order in orders}
-    topics = Topics(
+    topics = AgendaTopics(
         meeting.place_path,
         tuple(one for order, item in items.items() for one in (*item.earlier, (meeting.thread.number, order))),
         tuple(sorted({*numbers, *(item.about for item in items.values())} - {""})),
@@ -100,13 +102,13 @@ def _list_concerned(
     )
     found = [one for source in _sources.values() for one in source(topics)]
     followers = [
-        Recipient(direct.to_person(row.person), follows_matter=row.thread.kind == "matter")
-        for row in following.of([meeting.thread.number, *topics.numbers], gone_too=True)
+        Recipient(direct.build_person_addressee(row.person), follows_matter=row.thread.kind == "matter")
+        for row in following.list_thread_follows([meeting.thread.number, *topics.numbers], gone_too=True)
     ]
-    return once([*found, *map(Recipient, _asked(meeting, state)), *followers])
+    return deduplicate_recipients([*found, *map(Recipient, _list_roll_and_invitee_drafts(meeting, state)), *followers])
 
 
-def once(recipients: Iterable[Recipient]) -> list[Recipient]:
+def deduplicate_recipients(recipients: Iterable[Recipient]) -> list[Recipient]:
     """Return each recipient once, preferring the record that marks a follower of the matter."""
     first: dict[int | str, Recipient] = {}
     for one in sorted(recipients, key=lambda one: not one.follows_matter):
@@ -114,19 +116,21 @@ def once(recipients: Iterable[Recipient]) -> list[Recipient]:
     return list(first.values())
 
 
-def tell(recipients: Iterable[Recipient], *, about: str, text: str, now: datetime, details: Details = PLAIN) -> None:
+def notify_recipients(
+    recipients: Iterable[Recipient], *, about: str, text: str, now: datetime, details: MessageDetails = NO_DETAILS
+) -> None:
     """Queue a notification for each recipient, on the recipient's chosen channel."""
-    everybody = once(recipients)
+    everybody = deduplicate_recipients(recipients)
     for app in sorted({one.app for one in everybody}):
         drafts = [one.draft for one in everybody if one.app == app]
-        notifications.tell(app=app, about=about, text=text, drafts=drafts, now=now, details=details)
+        notifications.queue_notifications(app=app, about=about, text=text, drafts=drafts, now=now, details=details)
 
 
-def quote(text: str) -> str:
+def format_for_quoting(text: str) -> str:
     """Return a text on one line and without its final full stop, to be quoted in a sentence."""
     return " ".join(text.split()).rstrip("。")
 
 
-def brief(text: str, most: int = 60) -> str:
+def shorten_title(text: str, most: int = 60) -> str:
     """Truncate a title to a length that identifies it on the telephone; use it for titles only."""
-    return str(Truncator(quote(text)).chars(most))
+    return str(Truncator(format_for_quoting(text)).chars(most))

@@ -17,7 +17,7 @@ ITEM, WORDS = "item", "words"
 
 
 @dataclass(frozen=True)
-class Sent:
+class PreMeetingInput:
     """A suggested agenda item (`ITEM`) or an absentee's comment (`WORDS`); `url` is where it is answered."""
 
     kind: str
@@ -25,10 +25,10 @@ class Sent:
     url: str
 
 
-_sources: Registry[str, Callable[[Meeting, Viewer], Iterable[Sent]]] = Registry()
+_sources: Registry[str, Callable[[Meeting, Viewer], Iterable[PreMeetingInput]]] = Registry()
 
 
-def register(name: str, source: Callable[[Meeting, Viewer], Iterable[Sent]]) -> None:
+def register(name: str, source: Callable[[Meeting, Viewer], Iterable[PreMeetingInput]]) -> None:
     """Register an app's function that lists the suggestions and comments sent to a meeting."""
     _sources.add(name, source)
 
@@ -36,12 +36,12 @@ def register(name: str, source: Callable[[Meeting, Viewer], Iterable[Sent]]) -> 
 sources = DeprecatedList(register)
 
 
-def sent(meeting: Meeting, viewer: Viewer) -> list[Sent]:
+def list_pre_meeting_input(meeting: Meeting, viewer: Viewer) -> list[PreMeetingInput]:
     """List the suggestions and comments sent to a meeting that the viewer may read."""
     return [one for source in _sources.values() for one in source(meeting, viewer)]
 
 
-def coming(meeting: Meeting, viewer: Viewer) -> tuple[int, list[str]]:
+def summarize_expected_attendees(meeting: Meeting, viewer: Viewer) -> tuple[int, list[str]]:
     """Return how many residents said they will come, and the names of those the viewer may edit."""
-    people = [row.person for row in following.of([meeting.thread.number]).filter(comes=True)]
+    people = [row.person for row in following.list_thread_follows([meeting.thread.number]).filter(comes=True)]
     return len(people), [one.name for one in people if viewer.can("people.edit", one.place_path)]

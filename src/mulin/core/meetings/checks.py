@@ -6,22 +6,22 @@ from collections.abc import Iterator
 
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.projection import differences
+from mulin.core.meetings.projection import list_meeting_differences
 from mulin.core.records import checks
-from mulin.core.records.checks import Finding, compared
+from mulin.core.records.checks import Finding, report_thread_differences
 from mulin.core.records.models import Entry, Thread
-from mulin.core.records.writing import Line, told
+from mulin.core.records.writing import EntryData, group_entries_by_thread
 
 
-def _wrong(meeting: Meeting | None, lines: list[Line]) -> Iterator[str]:
-    state = rules.fold(lines)
+def _describe_meeting_mismatches(meeting: Meeting | None, lines: list[EntryData]) -> Iterator[str]:
+    state = rules.fold_meeting_entries(lines)
     if meeting is None or state is None:
         yield "台账里有这个会，会议里却没有"
     else:
-        yield from (f"会议和台账不一致：{what}" for what in differences(meeting, state))
+        yield from (f"会议和台账不一致：{what}" for what in list_meeting_differences(meeting, state))
 
 
-def _meetings() -> Iterator[int | Finding]:
+def _verify_meetings() -> Iterator[int | Finding]:
     """Rebuild every meeting from its entries and yield the differences from its rows."""
     rows = Meeting.objects.select_related("thread", "convenor").prefetch_related(
         "agenda",
@@ -37,12 +37,12 @@ def _meetings() -> Iterator[int | Finding]:
     )
     meetings = {meeting.thread_id: meeting for meeting in rows}
     numbers = dict(Thread.objects.filter(kind="meeting").values_list("pk", "number"))
-    for thread, lines in told(Entry.objects.filter(thread__kind="meeting")):
-        yield from compared(numbers[thread], _wrong(meetings.get(thread), lines))
+    for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__kind="meeting")):
+        yield from report_thread_differences(numbers[thread], _describe_meeting_mismatches(meetings.get(thread), lines))
     silent = Thread.objects.filter(kind="meeting", meeting__isnull=True, entries__isnull=True)
     for number in silent.values_list("number", flat=True):
         yield Finding(number, "有台账号，却没有会议")
 
 
-def register() -> None:
-    checks.register(checks.Check("会议", Meeting.objects.count, _meetings))
+def register_checks() -> None:
+    checks.register(checks.Check("会议", Meeting.objects.count, _verify_meetings))

@@ -9,11 +9,11 @@ from datetime import date
 from mulin.core.meetings.models import Meeting
 from mulin.core.registry import Registry
 
-KINDS = (Meeting.Kind.COLLECTIVE, Meeting.Kind.OWNERS)
+DRAFT_MEETING_KINDS = (Meeting.Kind.COLLECTIVE, Meeting.Kind.OWNERS)
 
 
 @dataclass(frozen=True)
-class Draft:
+class DraftProposal:
     """The motion that a draft puts to a meeting.
 
     `subject` is a key of `rules.powers.SUBJECTS`; `duty` is the task that arises once the motion passes.
@@ -26,7 +26,7 @@ class Draft:
 
 
 @dataclass(frozen=True)
-class Step:
+class DraftNextStep:
     """The next step on a draft whose resolution is in force."""
 
     label: str
@@ -35,30 +35,30 @@ class Step:
 
 
 @dataclass(frozen=True)
-class Source:
+class DraftSource:
     """An app's lookups for drafts: `find` takes a draft's register number, `follow` that of a resolution."""
 
-    find: Callable[[str], Draft | None]
-    follow: Callable[[str], Step | None]
+    find: Callable[[str], DraftProposal | None]
+    follow: Callable[[str], DraftNextStep | None]
 
 
-_sources: Registry[str, Source] = Registry()
+_sources: Registry[str, DraftSource] = Registry()
 
 
-def register(name: str, source: Source) -> None:
+def register(name: str, source: DraftSource) -> None:
     """Register an app's source of drafts for meetings to decide."""
     _sources.add(name, source)
 
 
-def find_draft(kind: str, number: str) -> Draft | None:
+def find_undecided_draft(kind: str, number: str) -> DraftProposal | None:
     """Return the undecided draft that an agenda item of this kind of meeting is about."""
-    if kind not in KINDS or not number:
+    if kind not in DRAFT_MEETING_KINDS or not number:
         return None
     return next(filter(None, (source.find(number) for source in _sources.values())), None)
 
 
-def find_step(kind: str, resolution: str) -> Step | None:
+def find_draft_next_step(kind: str, resolution: str) -> DraftNextStep | None:
     """Return the next step for the draft that a resolution of this kind of meeting decided."""
-    if kind not in KINDS:
+    if kind not in DRAFT_MEETING_KINDS:
         return None
     return next(filter(None, (source.follow(resolution) for source in _sources.values())), None)

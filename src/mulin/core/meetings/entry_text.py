@@ -8,20 +8,20 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.core.meetings.rules.powers import SUBJECTS
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 
-_ANSWERED = {
+_ANSWER_SENTENCES = {
     "comes": lambda: _("请的人答应来"),
     "sends": lambda: _("请的人派人来"),
     "declines": lambda: _("请的人说不来"),
 }
 
 
-def _broken(fact: dict[str, Any]) -> tuple[str, str]:
+def _describe_adjournment(fact: dict[str, Any]) -> tuple[str, str]:
     return _("人没有到齐，改期再开"), _("应到 %(entitled)s，在场 %(present)s") % fact
 
 
-_TELL: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
+_ENTRY_DESCRIBERS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
     "wanted": lambda fact: (_("要开一次会"), fact.get("title", "")),
     "called": lambda fact: (_("定了开会的时间地点"), fact.get("room", "")),
     "item_added": lambda fact: (_("加了一项议题"), fact.get("title", "")),
@@ -36,7 +36,7 @@ _TELL: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
     "enlisted": lambda fact: (_("名单上加了 %(count)s 人") % {"count": len(fact["lines"])}, ""),
     "struck_off": lambda _fact: (_("名单上去掉一人"), ""),
     "invited": lambda fact: (_("请一位任职的人来") if fact["office"] else _("请一个单位来"), ""),
-    "invitation_answered": lambda fact: (_ANSWERED[fact["answer"]](), ""),
+    "invitation_answered": lambda fact: (_ANSWER_SENTENCES[fact["answer"]](), ""),
     "notice_posted": lambda fact: (_("通知贴出来了"), fact["where"]),
     "signed_in": lambda fact: (_("一人签到"), ""),
     "sign_in_struck": lambda _fact: (_("去掉了一个记错的签到"), ""),
@@ -45,7 +45,7 @@ _TELL: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
     "stood_aside": lambda _fact: (_("一人在一个议题上回避"), ""),
     "chair_taken": lambda _fact: (_("定了谁来主持"), ""),
     "opened": lambda _fact: (_("宣布开会"), ""),
-    "broken_off": _broken,
+    "broken_off": _describe_adjournment,
     "disposed": lambda fact: (_("一项议题有了结果"), fact.get("text", "")),
     "result_corrected": lambda fact: (_("一项议题的结果更正了"), fact["text"]),
     "closed": lambda fact: (_("会开完了"), ""),
@@ -58,6 +58,6 @@ _TELL: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
 }
 
 
-def tell(line: Line) -> tuple[str, str]:
+def describe_meeting_entry(line: EntryData) -> tuple[str, str]:
     """Return the headline and the detail text of one register entry of a meeting."""
-    return _TELL[line.verb](line.payload)
+    return _ENTRY_DESCRIBERS[line.verb](line.payload)

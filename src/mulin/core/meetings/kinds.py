@@ -13,19 +13,19 @@ from typing import Any
 from django import forms
 from django.utils.functional import Promise
 
-from mulin.core.meetings.rules import from_facts, wording
-from mulin.core.meetings.rules.limits import laxer_than_street
+from mulin.core.meetings.rules import deserialize_procedure, wording
+from mulin.core.meetings.rules.limits import is_laxer_than_subdistrict
 from mulin.core.meetings.rules.usual import SHIPPED
 from mulin.core.registry import Registry
 
 
 @dataclass(frozen=True)
-class Kind:
+class RuleKind:
     """The functions that read, display and validate one kind of dated rules."""
 
     shipped: Mapping[str, Any]  # by code, which no other kind may use
     read: Callable[[Mapping[str, Any], Mapping[str, str]], Any]  # from facts and sources
-    figures: Callable[[Any, Sequence[Any]], Iterable[wording.Figure]]  # of a version, given the earlier ones
+    figures: Callable[[Any, Sequence[Any]], Iterable[wording.ProcedureFigure]]  # of a version, given the earlier ones
     in_short: Callable[[Any], str]
     laxer: Callable[[Any, str, Any], bool]  # whether a figure falls short of the rules above
     verb: str  # of whoever sets a community's own figures
@@ -34,20 +34,27 @@ class Kind:
     kept: str | Promise = ""  # says what goes on under the old rules
 
 
-MEETINGS = Kind(SHIPPED, from_facts, wording.figures, wording.in_short, laxer_than_street, "meeting.call")
-_kinds: Registry[str, Kind] = Registry()
+MEETING_RULE_KIND = RuleKind(
+    SHIPPED,
+    deserialize_procedure,
+    wording.list_procedure_figures,
+    wording.summarize_procedure,
+    is_laxer_than_subdistrict,
+    "meeting.call",
+)
+_kinds: Registry[str, RuleKind] = Registry()
 
 
-def register(name: str, kind: Kind) -> None:
+def register(name: str, kind: RuleKind) -> None:
     """Register an app's kind of dated rules."""
     _kinds.add(name, kind)
 
 
-def list_app_kinds() -> list[Kind]:
+def list_app_kinds() -> list[RuleKind]:
     """Return the kinds of dated rules that apps have registered."""
     return list(_kinds.values())
 
 
-def of(code: str) -> Kind:
+def get_rule_kind(code: str) -> RuleKind:
     """Return the kind of rules that a code belongs to; the default is meeting procedures."""
-    return next((kind for kind in _kinds.values() if code in kind.shipped), MEETINGS)
+    return next((kind for kind in _kinds.values() if code in kind.shipped), MEETING_RULE_KIND)

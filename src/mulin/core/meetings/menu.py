@@ -2,17 +2,17 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 
 register(
-    Entry(
+    MenuEntry(
         "meetings:desk",
         pgettext_lazy("menu", "会议"),
-        Group.MEETINGS,
+        MenuGroup.MEETINGS,
         10,
         verbs=("meeting.call",),
         near=("/desk/resolutions/", "/office/meetings/"),
         tasks=("meetings.", "resolutions."),
     )
 )
-register(Entry("meetings:new", pgettext_lazy("menu", "新建会议"), Group.SHORTCUTS, 70))
+register(MenuEntry("meetings:new", pgettext_lazy("menu", "新建会议"), MenuGroup.SHORTCUTS, 70))

@@ -7,16 +7,16 @@ from collections.abc import Iterator
 from django.utils.translation import gettext as _
 
 from mulin.core.meetings.models import Attendance, Listed, Meeting
-from mulin.core.meetings.queries import OVER
+from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.people import merging
-from mulin.core.people.merging import Figure, Merging, Part
+from mulin.core.people.merging import MergeContext, MergeRules, RecordFigure
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 
 
-def _settle(work: Merging) -> None:
+def _refuse_duplicate_seats(work: MergeContext) -> None:
     """Refuse a merge that would give one person two seats in a running or upcoming meeting."""
-    coming = Listed.objects.exclude(meeting__state__in=[*OVER, Meeting.State.CANCELLED])
+    coming = Listed.objects.exclude(meeting__state__in=[*HELD_STATES, Meeting.State.CANCELLED])
     both = coming.filter(person=work.other, meeting__in=coming.filter(person=work.kept).values("meeting"))
     if title := both.values_list("meeting__title", flat=True).first():
         raise Refusal(_("“%(title)s”的应到名单上两份登记都有。请先从名单上去掉一份，再并。") % {"title": title})
@@ -28,10 +28,10 @@ def _settle(work: Merging) -> None:
         raise Refusal(said % {"title": seat.meeting.title})
 
 
-def _figures(person: Person) -> Iterator[Figure]:
-    yield Figure(_("参加的会"), Attendance.objects.filter(person=person).count())
+def _list_merge_figures(person: Person) -> Iterator[RecordFigure]:
+    yield RecordFigure(_("参加的会"), Attendance.objects.filter(person=person).count())
 
 
-def register() -> None:
+def register_merging() -> None:
     moves = ("meetings.Attendance.person", "meetings.Listed.person")
-    merging.register("meetings", Part(moves=moves, settle=_settle, figures=_figures))
+    merging.register("meetings", MergeRules(moves=moves, settle=_refuse_duplicate_seats, figures=_list_merge_figures))

@@ -19,100 +19,106 @@ from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Attendance, Invitation, Listed, Objection
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
-from mulin.core.records.days import local_day
-from mulin.core.records.sealed import shred_all
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.records.days import to_local_date
+from mulin.core.records.sealed import redact_sealed_texts
 
-GONE = "（已删除）"
+ERASED_NAME = "（已删除）"
 
 
-def _seats(person: Person) -> list[Attendance]:
+def _list_person_attendance(person: Person) -> list[Attendance]:
     rows = Attendance.objects.filter(person=person).select_related("meeting__thread", "office")
     return list(rows.order_by("pk"))
 
 
-def _in_office(row: Attendance, today: date) -> bool:
+def _is_still_in_office(row: Attendance, today: date) -> bool:
     office = row.office
     return office is not None and (office.ends_on is None or office.ends_on > today)
 
 
-def _seat_stays() -> str:
+def _describe_office_exemption() -> str:
     return _("以现任职务参加的会，纪要上要有名字；卸任以后可以删")
 
 
-def _stays(row: Attendance, today: date) -> str:
-    return _seat_stays() if _in_office(row, today) else ""
+def _get_reason_to_keep_name(row: Attendance, today: date) -> str:
+    return _describe_office_exemption() if _is_still_in_office(row, today) else ""
 
 
-def _listed(person: Person) -> QuerySet[Listed]:
+def _list_person_roll_lines(person: Person) -> QuerySet[Listed]:
     return Listed.objects.filter(person=person).select_related("meeting__thread").order_by("pk")
 
 
-def _objections(person: Person) -> QuerySet[Objection]:
+def _list_person_objections(person: Person) -> QuerySet[Objection]:
     return (
         Objection.objects.filter(seat__person=person).exclude(text__text="").select_related("meeting__thread", "text")
     )
 
 
-def _answers(person: Person) -> QuerySet[Invitation]:
+def _list_person_invitation_answers(person: Person) -> QuerySet[Invitation]:
     rows = Invitation.objects.filter(office__person=person).exclude(words=None).exclude(words__text="")
     return rows.select_related("meeting__thread", "words")
 
 
-def _lines(person: Person) -> Iterator[Row]:
-    today = local_day(timezone.now())
-    for row in _seats(person):
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
+    today = to_local_date(timezone.now())
+    for row in _list_person_attendance(person):
         text = f"{row.meeting.title} · {row.get_capacity_display()} · {row.name}"
-        yield Row(row.came_at, _("参加的会"), text, row.meeting.thread.number, _stays(row, today))
-    for line in _listed(person):
+        yield PersonalDataRow(
+            row.came_at, _("参加的会"), text, row.meeting.thread.number, _get_reason_to_keep_name(row, today)
+        )
+    for line in _list_person_roll_lines(person):
         text = f"{line.meeting.title} · {line.get_capacity_display()} · {line.name}"
-        yield Row(line.meeting.starts_at, _("在应到的名单上"), text, line.meeting.thread.number)
-    for said in _objections(person):
-        yield Row(said.at, _("对会议纪要的异议"), said.text.text, said.meeting.thread.number)
-    for asked in _answers(person):
+        yield PersonalDataRow(line.meeting.starts_at, _("在应到的名单上"), text, line.meeting.thread.number)
+    for said in _list_person_objections(person):
+        yield PersonalDataRow(said.at, _("对会议纪要的异议"), said.text.text, said.meeting.thread.number)
+    for asked in _list_person_invitation_answers(person):
         text = asked.words.text if asked.words else ""
-        yield Row(asked.meeting.starts_at, _("请她到会时的答复"), text, asked.meeting.thread.number)
+        yield PersonalDataRow(asked.meeting.starts_at, _("请她到会时的答复"), text, asked.meeting.thread.number)
 
 
-def _fates(person: Person) -> Iterator[Fate]:
-    today, seats = local_day(timezone.now()), Attendance.objects.filter(person=person)
+def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
+    today, seats = to_local_date(timezone.now()), Attendance.objects.filter(person=person)
     held = Q(office__ends_on=None) | Q(office__ends_on__gt=today)
-    yield Fate(seats.filter(held, office__isnull=False), _seat_stays())
-    yield Fate(seats.filter(Q(office=None) | Q(office__ends_on__lte=today)))
-    for rows in (_listed(person), _objections(person), _answers(person)):
-        yield Fate(rows)
+    yield ErasureOutcome(seats.filter(held, office__isnull=False), _describe_office_exemption())
+    yield ErasureOutcome(seats.filter(Q(office=None) | Q(office__ends_on__lte=today)))
+    for rows in (
+        _list_person_roll_lines(person),
+        _list_person_objections(person),
+        _list_person_invitation_answers(person),
+    ):
+        yield ErasureOutcome(rows)
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> Done:
-    words = [(row.meeting.thread, row.text) for row in _objections(person)]
-    words += [(row.meeting.thread, row.words) for row in _answers(person) if row.words]
-    gone, stays = shred_all(words, by=by, now=now), []
-    gone += _listed(person).update(person=None, name=GONE)
-    for row in _seats(person):
-        reason = _stays(row, local_day(now))
+def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
+    words = [(row.meeting.thread, row.text) for row in _list_person_objections(person)]
+    words += [(row.meeting.thread, row.words) for row in _list_person_invitation_answers(person) if row.words]
+    gone, stays = redact_sealed_texts(words, by=by, now=now), []
+    gone += _list_person_roll_lines(person).update(person=None, name=ERASED_NAME)
+    for row in _list_person_attendance(person):
+        reason = _get_reason_to_keep_name(row, to_local_date(now))
         if reason:
             stays.append(reason)
             continue
-        row.person, row.name = None, GONE
+        row.person, row.name = None, ERASED_NAME
         row.save(update_fields=["person", "name"])
         gone += 1
-    return Done(gone, tuple(personal_data.kept(stays)))
+    return ErasureResult(gone, tuple(personal_data.count_retention_reasons(stays)))
 
 
-def _busy() -> QuerySet[Any, Any]:
+def _list_people_in_meeting_records() -> QuerySet[Any, Any]:
     """Return the ids of people on a meeting's roll or attendance list, which are kept as archives."""
     came, listed = Attendance.objects.values("person"), Listed.objects.values("person")
     return Person.with_guests.filter(Q(pk__in=came) | Q(pk__in=listed)).values("pk")
 
 
-def register() -> None:
+def register_personal_data() -> None:
     personal_data.register(
         "meetings",
         gettext_lazy("参加的会"),
-        lines=_lines,
-        fates=_fates,
-        erase=_forget,
+        lines=_list_personal_data_rows,
+        fates=_list_erasure_outcomes,
+        erase=_erase_personal_data,
         covers=["meetings.Attendance", "meetings.Listed", "meetings.Objection", "meetings.Invitation"],
         rank=50,
-        busy=_busy,
+        busy=_list_people_in_meeting_records,
     )

@@ -35,11 +35,11 @@ class InvitationPolicy:
         return verb == "read" or self.visible(Invitation.objects.filter(pk=row.pk), viewer, "answer").exists()
 
 
-def register() -> None:
-    gate.register(Meeting, gate.Public("meeting.call"))
+def register_policies() -> None:
+    gate.register(Meeting, gate.PublicPolicy("meeting.call"))
     # Of those who came the public page shows numbers, and those invited by office.
-    gate.register(Attendance, gate.Holders("meeting.call", "meeting__place_path"))
+    gate.register(Attendance, gate.PermissionPolicy("meeting.call", "meeting__place_path"))
     gate.register(Listed, ListedPolicy())
     # An objection is read with the minutes, without her name.
-    gate.register(Objection, gate.Public("meeting.call", "meeting__place_path"))
+    gate.register(Objection, gate.PublicPolicy("meeting.call", "meeting__place_path"))
     gate.register(Invitation, InvitationPolicy())

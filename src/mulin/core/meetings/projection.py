@@ -13,11 +13,11 @@ from typing import Any
 
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import AgendaItem, Attendance, Listed, Meeting
-from mulin.core.records.days import end_of, local_day
-from mulin.core.records.writing import Writer
+from mulin.core.records.days import end_of_day, to_local_date
+from mulin.core.records.writing import RegisterWriter
 
 
-def _columns(state: rules.Meeting) -> dict[str, object]:
+def _build_meeting_columns(state: rules.MeetingState) -> dict[str, object]:
     return {
         "kind": state.kind,
         "title": state.title,
@@ -30,7 +30,7 @@ def _columns(state: rules.Meeting) -> dict[str, object]:
     }
 
 
-def _item(item: rules.Item) -> dict[str, object]:
+def _build_item_columns(item: rules.AgendaItemState) -> dict[str, object]:
     return {
         "title": item.title,
         "about": item.about,
@@ -40,18 +40,18 @@ def _item(item: rules.Item) -> dict[str, object]:
     }
 
 
-def text_hash(text: str) -> str:
+def hash_minutes_text(text: str) -> str:
     """Return the hexadecimal SHA-256 of the minutes' text, as stored in their entry."""
     return hashlib.sha256(text.encode("utf-8")).hexdigest()
 
 
-def project_rows(meeting: Meeting, before: rules.Meeting, after: rules.Meeting) -> None:
+def update_meeting_child_rows(meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState) -> None:
     """Write one step's changes to the agenda item, attendance and roll rows of a meeting."""
     for order, item in after.items.items():
         if order not in before.items:
-            AgendaItem.objects.create(meeting=meeting, order=order, **_item(item))
-        elif item is not before.items[order] and _item(item) != _item(before.items[order]):
-            AgendaItem.objects.filter(meeting=meeting, order=order).update(**_item(item))
+            AgendaItem.objects.create(meeting=meeting, order=order, **_build_item_columns(item))
+        elif item is not before.items[order] and _build_item_columns(item) != _build_item_columns(before.items[order]):
+            AgendaItem.objects.filter(meeting=meeting, order=order).update(**_build_item_columns(item))
     for name, seat in after.seats.items():
         if name in before.seats and seat.left_at != before.seats[name].left_at:
             Attendance.objects.filter(meeting=meeting, uuid=name).update(left_at=seat.left_at)
@@ -63,24 +63,24 @@ def project_rows(meeting: Meeting, before: rules.Meeting, after: rules.Meeting) 
         Listed.objects.filter(meeting=meeting, uuid=name).delete()
 
 
-def _due(state: rules.Meeting) -> datetime | None:
+def _get_meeting_deadline(state: rules.MeetingState) -> datetime | None:
     """Return a meeting's next deadline: its start, and after it is held the deadline for the minutes."""
-    if state.phase is rules.Phase.NOTICED:
+    if state.phase is rules.MeetingPhase.NOTICED:
         return state.starts_at
-    return end_of(state.minutes_by) if state.phase is rules.Phase.HELD and state.minutes_by else None
+    return end_of_day(state.minutes_by) if state.phase is rules.MeetingPhase.HELD and state.minutes_by else None
 
 
-def _prepare_by(state: rules.Meeting) -> date | None:
+def _compute_preparation_deadline(state: rules.MeetingState) -> date | None:
     """Return the earliest deadline for a meeting's unposted notice or unsent material.
 
     Without its notice a meeting cannot open, and without its material an item cannot be voted on.
     """
     procedure = state.procedure
-    if state.phase is not rules.Phase.NOTICED or procedure is None or state.starts_at is None:
+    if state.phase is not rules.MeetingPhase.NOTICED or procedure is None or state.starts_at is None:
         return None
     days = []
     if procedure.notice_days and not state.notices:
-        days.append(local_day(state.starts_at) - timedelta(days=0 if state.urgent else procedure.notice_days))
+        days.append(to_local_date(state.starts_at) - timedelta(days=0 if state.urgent else procedure.notice_days))
     unsent = [item for item in state.items.values() if item.material_at is None and not item.unannounced]
     voted = procedure.majority is not None and any(item.purpose not in ("inform", "hear") for item in unsent)
     if state.material_by and (voted or (procedure.material_first and unsent)):
@@ -88,9 +88,11 @@ def _prepare_by(state: rules.Meeting) -> date | None:
     return min(days, default=None)
 
 
-def project(writer: Writer, meeting: Meeting, state: rules.Meeting) -> None:
+def save_meeting_state(writer: RegisterWriter, meeting: Meeting, state: rules.MeetingState) -> None:
     """Save a meeting's folded state to its own columns and to its thread's summary fields."""
-    columns = _columns(state) | {"prepare_by": _prepare_by(state)}  # only a reminder, which older rows lack
+    columns = _build_meeting_columns(state) | {
+        "prepare_by": _compute_preparation_deadline(state)
+    }  # only a reminder, which older rows lack
     changed = {name: value for name, value in columns.items() if getattr(meeting, name) != value}
     for name, value in changed.items():
         setattr(meeting, name, value)
@@ -102,18 +104,18 @@ def project(writer: Writer, meeting: Meeting, state: rules.Meeting) -> None:
         "state": state.phase.value,
         "holder": convenor.name if convenor else "",
         "holder_ref": str(convenor.uuid) if convenor else "",
-        "due": _due(state),
+        "due": _get_meeting_deadline(state),
     }
     news = {name: value for name, value in face.items() if getattr(thread, name) != value}
     if news or thread.changed_at != writer.now:
         writer.update_thread(thread, **news)
 
 
-def _uuid(row: Any) -> str:
+def _format_uuid_or_empty(row: Any) -> str:
     return str(row.uuid) if row else ""
 
 
-def differences(meeting: Meeting, state: rules.Meeting) -> Iterator[str]:
+def list_meeting_differences(meeting: Meeting, state: rules.MeetingState) -> Iterator[str]:
     """Yield the Chinese name of each part of a meeting's rows that differs from its entries."""
     words = {
         "kind": "种类",
@@ -125,43 +127,58 @@ def differences(meeting: Meeting, state: rules.Meeting) -> Iterator[str]:
         "summary": "纪要",
         "procedure": "议事规程",
     }
-    for name, value in _columns(state).items():
+    for name, value in _build_meeting_columns(state).items():
         if getattr(meeting, name) != value:
             yield words[name]
-    if _uuid(meeting.convenor) != state.convenor:
+    if _format_uuid_or_empty(meeting.convenor) != state.convenor:
         yield "召集人"
     if meeting.place_path != state.place:
         yield "地方"
-    if {row.order: _item(row) for row in meeting.agenda.all()} != {  # type: ignore[arg-type]
-        order: _item(item) for order, item in state.items.items()
+    if {row.order: _build_item_columns(row) for row in meeting.agenda.all()} != {  # type: ignore[arg-type]
+        order: _build_item_columns(item) for order, item in state.items.items()
     }:
         yield "议题或结果"
     seats = {
-        str(row.uuid): (row.capacity, _uuid(row.office), _uuid(row.unit), row.came_at, row.left_at)
+        str(row.uuid): (
+            row.capacity,
+            _format_uuid_or_empty(row.office),
+            _format_uuid_or_empty(row.unit),
+            row.came_at,
+            row.left_at,
+        )
         for row in meeting.attendance.all()
     }
     if seats != {
         name: (seat.capacity, seat.office, seat.unit, seat.came_at, seat.left_at) for name, seat in state.seats.items()
     }:
         yield "签到"
-    yield from _before_and_after(meeting, state)
+    yield from _compare_roll_invitations_and_minutes(meeting, state)
 
 
-def _before_and_after(meeting: Meeting, state: rules.Meeting) -> Iterator[str]:
-    if {str(row.uuid): rules.Listed(row.capacity, row.affected) for row in meeting.roll.all()} != dict(state.roll):
+def _compare_roll_invitations_and_minutes(meeting: Meeting, state: rules.MeetingState) -> Iterator[str]:
+    if {str(row.uuid): rules.RollLineState(row.capacity, row.affected) for row in meeting.roll.all()} != dict(
+        state.roll
+    ):
         yield "应到的名单"
     invited = {
-        str(row.uuid): rules.Invited(_uuid(row.office), _uuid(row.unit), row.answer, _uuid(row.words))
+        str(row.uuid): rules.InvitationState(
+            _format_uuid_or_empty(row.office),
+            _format_uuid_or_empty(row.unit),
+            row.answer,
+            _format_uuid_or_empty(row.words),
+        )
         for row in meeting.invitations.all()
     }
     if invited != dict(state.invited):
         yield "邀请"
-    texts = {row.version: text_hash(row.text) for row in meeting.minutes.all()}
+    texts = {row.version: hash_minutes_text(row.text) for row in meeting.minutes.all()}
     said = (*state.minutes.earlier, state.minutes.sha256) if state.minutes else ()
     if texts != dict(enumerate(said, start=1)):
         yield "纪要的文字"
     objections = {
-        str(row.uuid): rules.Objection(_uuid(row.seat), row.version, _uuid(row.text), row.at)
+        str(row.uuid): rules.ObjectionState(
+            _format_uuid_or_empty(row.seat), row.version, _format_uuid_or_empty(row.text), row.at
+        )
         for row in meeting.objections.all()
     }
     if objections != dict(state.minutes.objections if state.minutes else {}):

@@ -10,19 +10,19 @@ from django.utils.translation import gettext as _
 from mulin.core.meetings.models import Meeting
 from mulin.core.places import bookings
 from mulin.core.places.models import Facility
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
-HOLDING = (Meeting.State.NOTICED, Meeting.State.OPEN)
+BOOKING_STATES = (Meeting.State.NOTICED, Meeting.State.OPEN)
 LONGEST_HOURS = 16
 
 
-def booked(rooms: Collection[int], first: datetime, last: datetime) -> list[bookings.Booking]:
+def list_meeting_bookings(rooms: Collection[int], first: datetime, last: datetime) -> list[bookings.Booking]:
     """List the bookings that meetings hold on the given rooms between two moments."""
     # The end is not a column: fetch every meeting that could overlap, and compare the ends below.
     rows = Meeting.objects.filter(
         facility__in=rooms,
-        state__in=HOLDING,
+        state__in=BOOKING_STATES,
         starts_at__lt=last,
         starts_at__gt=first - timedelta(hours=LONGEST_HOURS),
     ).values_list("facility", "starts_at", "hours", "uuid", "title")
@@ -39,17 +39,19 @@ def booked(rooms: Collection[int], first: datetime, last: datetime) -> list[book
 def need_open(room: str, place_path: str, day: date) -> None:
     """Refuse the name of a closed room. It would pass for a typed name, and people would be called to it."""
     closed = Facility.objects.filter(name=room, place_path__startswith=place_path, ends_on__lt=day)
-    if closed.exists() and bookings.named(room, place_path, day) is None:
+    if closed.exists() and bookings.find_room_by_name(room, place_path, day) is None:
         raise Refusal(_("%(room)s那一天不能用，请换个地方。") % {"room": room})
 
 
-def take(meeting: Meeting, room: str, starts_at: datetime, *, hours: int | None, now: datetime) -> None:
+def book_meeting_room(meeting: Meeting, room: str, starts_at: datetime, *, hours: int | None, now: datetime) -> None:
     """Assign the named facility to a meeting if it is free; a past meeting is not checked."""
     if starts_at > now and (room, starts_at) != (meeting.room, meeting.starts_at):
-        need_open(room, meeting.place_path, local_day(starts_at))
+        need_open(room, meeting.place_path, to_local_date(starts_at))
     if room != meeting.room or meeting.facility is None:  # a facility that got another name is still the one meant
-        meeting.facility = bookings.named(room, meeting.place_path, local_day(starts_at))
+        meeting.facility = bookings.find_room_by_name(room, meeting.place_path, to_local_date(starts_at))
     meeting.hours = min(hours or meeting.hours, LONGEST_HOURS)
     ends = starts_at + timedelta(hours=meeting.hours)
     if meeting.facility is not None and ends > now:
-        bookings.need_free([bookings.Booking(meeting.facility.pk, starts_at, ends)], instead_of=str(meeting.uuid))
+        bookings.require_rooms_free(
+            [bookings.Booking(meeting.facility.pk, starts_at, ends)], instead_of=str(meeting.uuid)
+        )

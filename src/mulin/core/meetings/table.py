@@ -9,7 +9,7 @@ from django.db.models import QuerySet
 from mulin.core.meetings.models import Listed, Meeting
 
 
-def meeting_table(rows: QuerySet[Meeting]) -> Iterator[tuple[object, ...]]:
+def build_meeting_export_rows(rows: QuerySet[Meeting]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one spreadsheet row for each meeting."""
     yield "台账号", "会议", "什么会", "哪里", "什么时候", "会场", "开了没有"
     for row in rows.select_related("thread", "place").iterator(chunk_size=500):
@@ -17,7 +17,7 @@ def meeting_table(rows: QuerySet[Meeting]) -> Iterator[tuple[object, ...]]:
         yield *what, row.starts_at, row.room, row.get_state_display()
 
 
-def roll_table(rows: QuerySet[Listed]) -> Iterator[tuple[object, ...]]:
+def build_roll_export_rows(rows: QuerySet[Listed]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one spreadsheet row for each person on a meeting's roll."""
     yield "姓名", "哪里", "身份", "牵涉到自己", "公布姓名"
     for row in rows:

@@ -11,36 +11,36 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.meetings import rules
 from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.projection import project_rows
+from mulin.core.meetings.projection import update_meeting_child_rows
 from mulin.core.records.day_corrections import (
-    Source,
-    TypedDay,
-    list_entry_days,
+    CorrectableDate,
+    CorrectableDateSource,
+    list_entry_dates,
     register,
 )
-from mulin.core.records.writing import Writer, lines_of
+from mulin.core.records.writing import RegisterWriter, load_thread_entries
 
 DAYS = {"notice_posted": ("posted_at", _("张贴时间")), "material_sent": ("handed_at", _("纸质材料送达时间"))}
 
 
-def _list_days(row: Meeting) -> list[TypedDay]:
+def _list_correctable_dates(row: Meeting) -> list[CorrectableDate]:
     """List a meeting's correctable dates; there are none once it has begun, as its votes rest on them."""
-    return list(list_entry_days(lines_of(row.thread), DAYS)) if row.state == Meeting.State.NOTICED else []
+    return list(list_entry_dates(load_thread_entries(row.thread), DAYS)) if row.state == Meeting.State.NOTICED else []
 
 
-def _follow(row: Meeting, _was: Mapping[str, Any], writer: Writer) -> None:
-    before = rules.fold(lines_of(row.thread))
+def _refresh_after_date_correction(row: Meeting, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+    before = rules.fold_meeting_entries(load_thread_entries(row.thread))
     assert before is not None  # noqa: S101  the row exists only behind its first entry
     with meeting_transaction(row.thread.number, by=writer.by, now=writer.now) as held:
-        project_rows(held.meeting, before, held.state)
+        update_meeting_child_rows(held.meeting, before, held.state)
 
 
 register(
     Meeting,
-    Source(
+    CorrectableDateSource(
         may_correct=lambda row, by: by.can("meeting.call", row.place_path),
-        list_days=_list_days,
-        follow=_follow,
+        list_days=_list_correctable_dates,
+        follow=_refresh_after_date_correction,
         note=_("通知和材料是否及时随之重新判断，更正会公开。"),
         thread=attrgetter("thread"),
     ),

@@ -16,20 +16,28 @@ from django.utils.translation import gettext as _
 from mulin.core.events import ConsentWithdrawn
 from mulin.core.gate import Viewer
 from mulin.core.notifications import hearing, kinds, ports, rules
-from mulin.core.notifications.models import BY_NAME, HEARD, HERE, Notification, Pace, Way, Wish
-from mulin.core.notifications.policies import not_withheld, worked_by
-from mulin.core.notifications.short_forms import Short
+from mulin.core.notifications.models import (
+    BY_NAME,
+    DELIVERED_OUTCOMES,
+    RECIPIENT_NOT_DEPARTED,
+    Channel,
+    Notification,
+    Pace,
+    Wish,
+)
+from mulin.core.notifications.policies import build_not_withheld_filter, build_worker_scope_filter
+from mulin.core.notifications.short_forms import ShortMessage
 from mulin.core.people import queries as people
 from mulin.core.people.models import Person, Purpose
 from mulin.core.refusals import Refusal
 
-SHOWN = 8  # digits of its uuid that name a message among those of one person
-LISTED = (Way.CALL, Way.VISIT)  # done by people
-AT_A_DISTANCE = (Way.CALL, *ports.PORTS)
+SHORT_ID_LENGTH = 8  # digits of its uuid that name a message among those of one person
+MANUAL_CHANNELS = (Channel.CALL, Channel.VISIT)  # done by people
+REMOTE_CHANNELS = (Channel.CALL, *ports.GATEWAY_SETTINGS)
 
 
 @dataclass(frozen=True)
-class Draft:
+class Addressee:
     """The recipient of one notification; `phone` says whether a number is known without a resident record."""
 
     number: str
@@ -39,19 +47,19 @@ class Draft:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Details:
+class MessageDetails:
     """The optional parts of a notification: its kind, short form, link and expiry time."""
 
     kind: str = ""
-    short: Short | None = None
+    short: ShortMessage | None = None
     link: str = ""
     until: datetime | None = None
 
 
-PLAIN = Details()
+NO_DETAILS = MessageDetails()
 
 
-class _Reach(NamedTuple):
+class _ContactPreference(NamedTuple):
     """A person's telephone, channel and frequency; `refused` if contact consent was withdrawn since."""
 
     phone: str
@@ -61,64 +69,80 @@ class _Reach(NamedTuple):
 
 
 @cache
-def _wishes() -> QuerySet[Person, tuple[Any, ...]]:
+def _get_preferences_queryset() -> QuerySet[Person, tuple[Any, ...]]:
     """Return people with their notification preferences, a row per consent; cached, as most actions need it."""
     wish = ("told_by__way", "told_by__pace", "told_by__set_at")
     return Person.with_guests.values_list("pk", "phone", *wish, "consents__purpose", "consents__withdrawn_at")
 
 
-def _reach(drafts: Iterable[Draft]) -> dict[int, _Reach]:
+def _load_contact_preferences(drafts: Iterable[Addressee]) -> dict[int, _ContactPreference]:
     """Load the contact preferences of the registered addressees in one query, keyed by person id."""
     keys = {draft.person.pk for draft in drafts if draft.person}
-    found: dict[int, _Reach] = {}
-    for key, phone, way, pace, set_at, purpose, withdrawn_at in _wishes().filter(pk__in=keys) if keys else ():
+    found: dict[int, _ContactPreference] = {}
+    for key, phone, way, pace, set_at, purpose, withdrawn_at in (
+        _get_preferences_queryset().filter(pk__in=keys) if keys else ()
+    ):
         refused = bool(purpose == Purpose.CONTACT and withdrawn_at and not (set_at and set_at > withdrawn_at))
         if refused or key not in found:
-            found[key] = _Reach(phone, way or Way.CALL, pace or Pace.ONCE, refused)
+            found[key] = _ContactPreference(phone, way or Channel.CALL, pace or Pace.ONCE, refused)
     return found
 
 
-def _way(draft: Draft, known: dict[int, _Reach], now: datetime, *, awaited: bool = False) -> tuple[str, str]:
+def _choose_channel_and_pace(
+    draft: Addressee, known: dict[int, _ContactPreference], now: datetime, *, awaited: bool = False
+) -> tuple[str, str]:
     """Choose an addressee's channel and frequency; an `awaited` message never gets the channel `none`."""
     if draft.person is None:
         sought = awaited or draft.number.startswith(BY_NAME)  # she has no slip on which she could read it
-        return (Way.CALL if draft.phone else Way.VISIT if sought else Way.NONE), Pace.ONCE
+        return (Channel.CALL if draft.phone else Channel.VISIT if sought else Channel.NONE), Pace.ONCE
     phone, way, pace, refused = known[draft.person.pk]
     # A worker calls instead if the gateway is not configured, or if an awaited message has no channel.
-    if (way in ports.PORTS and ports.port(way) is None) or (awaited and way == Way.NONE):
-        way = Way.CALL
+    if (way in ports.GATEWAY_SETTINGS and ports.find_channel_backend(way) is None) or (awaited and way == Channel.NONE):
+        way = Channel.CALL
     if (
-        way in AT_A_DISTANCE
+        way in REMOTE_CHANNELS
         and refused
-        and people.took_back(draft.person, Purpose.CONTACT, now=now, subject=draft.number)
+        and people.has_withdrawn_consent(draft.person, Purpose.CONTACT, now=now, subject=draft.number)
     ):
-        way = Way.VISIT
-    if way in {Way.CALL, Way.SMS} and not phone:
-        way = Way.CALL if draft.phone else Way.VISIT
+        way = Channel.VISIT
+    if way in {Channel.CALL, Channel.SMS} and not phone:
+        way = Channel.CALL if draft.phone else Channel.VISIT
     return way, Pace.ONCE if awaited else pace
 
 
 def on_consent_withdrawn(event: ConsentWithdrawn) -> None:
     """Turn a person's pending calls and electronic messages into home visits when contact consent ends."""
     if event.purpose == Purpose.CONTACT:
-        waiting = Notification.objects.filter(person__uuid=event.person, done_at=None, way__in=AT_A_DISTANCE)
+        waiting = Notification.objects.filter(person__uuid=event.person, done_at=None, way__in=REMOTE_CHANNELS)
         if event.subject:
             waiting = waiting.filter(number=event.subject)
-        waiting.update(way=Way.VISIT, ready_at=event.at)
+        waiting.update(way=Channel.VISIT, ready_at=event.at)
 
 
-def tell(*, app: str, about: str, text: str, drafts: Sequence[Draft], now: datetime, details: Details = PLAIN) -> int:
+def queue_notifications(
+    *, app: str, about: str, text: str, drafts: Sequence[Addressee], now: datetime, details: MessageDetails = NO_DETAILS
+) -> int:
     """Queue one text for each addressee, in the caller's transaction; return how many were queued."""
-    return len(put_down([(draft, build(app, draft, about, text, details)) for draft in drafts], now))
+    return len(
+        save_routed_notifications(
+            [(draft, build_notification(app, draft, about, text, details)) for draft in drafts], now
+        )
+    )
 
 
-def tell_each(*, app: str, said: Sequence[tuple[Draft, str, str]], now: datetime) -> int:
+def queue_individual_notifications(*, app: str, said: Sequence[tuple[Addressee, str, str]], now: datetime) -> int:
     """Queue a separate subject and text for each addressee; return how many were queued."""
-    return len(put_down([(draft, build(app, draft, about, text)) for draft, about, text in said], now))
+    return len(
+        save_routed_notifications(
+            [(draft, build_notification(app, draft, about, text)) for draft, about, text in said], now
+        )
+    )
 
 
-def build(app: str, draft: Draft, about: str, text: str, details: Details = PLAIN) -> Notification:
-    """Return an unsaved notification for `put_down`."""
+def build_notification(
+    app: str, draft: Addressee, about: str, text: str, details: MessageDetails = NO_DETAILS
+) -> Notification:
+    """Return an unsaved notification for `save_routed_notifications`."""
     return Notification(
         app=app,
         number=draft.number,
@@ -133,122 +157,126 @@ def build(app: str, draft: Draft, about: str, text: str, details: Details = PLAI
     )
 
 
-def route(messages: Sequence[tuple[Draft, Notification]], now: datetime) -> None:
+def route_notifications(messages: Sequence[tuple[Addressee, Notification]], now: datetime) -> None:
     """Set each notification's channel and send time, without saving; no digest is held until it is stale."""
-    known = _reach(draft for draft, _row in messages)
+    known = _load_contact_preferences(draft for draft, _row in messages)
     for draft, row in messages:
-        kind = kinds.get_kind(row.kind)
-        row.way, pace = _way(draft, known, now, awaited=kind.on_told is not None)
+        kind = kinds.get_notification_kind(row.kind)
+        row.way, pace = _choose_channel_and_pace(draft, known, now, awaited=kind.on_told is not None)
         pace = Pace.ONCE if kind.at_once else pace
-        row.ready_at = now if row.way in LISTED else rules.ready(now, pace, row.needed_by)
+        row.ready_at = now if row.way in MANUAL_CHANNELS else rules.compute_send_time(now, pace, row.needed_by)
 
 
-def put_down(messages: Sequence[tuple[Draft, Notification]], now: datetime) -> list[Notification]:
+def save_routed_notifications(messages: Sequence[tuple[Addressee, Notification]], now: datetime) -> list[Notification]:
     """Route notifications, save those whose recipients can and may be reached, and return them."""
-    route(messages, now)
-    rows = [row for _draft, row in messages if row.way != Way.NONE]
+    route_notifications(messages, now)
+    rows = [row for _draft, row in messages if row.way != Channel.NONE]
     for row in rows:
         row.at = now
     return Notification.objects.bulk_create(rows)
 
 
-def readdress(draft: Draft, *, now: datetime) -> None:
+def readdress_pending_notifications(draft: Addressee, *, now: datetime) -> None:
     """Redirect the pending notifications of a register number to the right person and that person's channel."""
     waiting = Notification.objects.filter(number=draft.number, done_at=None)
-    way, pace = _way(draft, _reach([draft]), now)
-    if way == Way.NONE:
+    way, pace = _choose_channel_and_pace(draft, _load_contact_preferences([draft]), now)
+    if way == Channel.NONE:
         waiting.update(person=draft.person, done_at=now, outcome=Notification.Outcome.LAPSED)
     else:
-        waiting.update(person=draft.person, way=way, ready_at=now if way in LISTED else rules.ready(now, pace))
+        waiting.update(
+            person=draft.person, way=way, ready_at=now if way in MANUAL_CHANNELS else rules.compute_send_time(now, pace)
+        )
 
 
-def wish(*, person: Person, way: str, address: str, pace: str, by: Viewer, now: datetime) -> Wish:
+def set_notification_preference(
+    *, person: Person, way: str, address: str, pace: str, by: Viewer, now: datetime
+) -> Wish:
     """Set a person's notification channel and frequency, and reroute the pending notifications."""
     if str(person.uuid) != by.person and not by.can("people.edit", person.place_path):
         raise Http404
-    if way not in dict(ports.open_ways()):
+    if way not in dict(ports.list_available_channels()):
         raise Refusal(_("这里还不能用这个办法，请选别的。"))
     if pace not in Pace.values:
         raise Refusal(_("请选多久告诉一次。"))
     kept = address.strip()[:120]
-    if way == Way.WECHAT and ports.linker() and not ports.OPENID.fullmatch(kept):
+    if way == Channel.WECHAT and ports.find_wechat_oauth_backend() and not ports.OPENID.fullmatch(kept):
         kept = Wish.objects.filter(person=person, way=way).values_list("address", flat=True).first() or ""
         if not ports.OPENID.fullmatch(kept):
             raise Refusal(_("要发微信，请先扫这一页上的码绑定。只写微信号发不到。"))
-    if way in {Way.EMAIL, Way.WECHAT} and not kept:
+    if way in {Channel.EMAIL, Channel.WECHAT} and not kept:
         raise Refusal(_("请写上邮箱或者微信号。"))
-    if way in {Way.CALL, Way.SMS} and not person.phone:
+    if way in {Channel.CALL, Channel.SMS} and not person.phone:
         raise Refusal(_("登记里没有电话号码，请先补上，或者选上门。"))
     with transaction.atomic():
-        unchanged = Wish.objects.filter(person=person, way=way, address=kept).exists() and way in ports.PORTS
+        unchanged = Wish.objects.filter(person=person, way=way, address=kept).exists() and way in ports.GATEWAY_SETTINGS
         row, _made = Wish.objects.update_or_create(
             person=person,
             defaults={"way": way, "address": kept, "pace": pace, "set_at": now, "set_by": by.ref},
         )
         hers = Notification.objects.filter(person=person, done_at=None)
         # what this gateway could not carry stays with the workers
-        waiting = list(hers.exclude(way__in=LISTED, announced_at__isnull=False) if unchanged else hers)
-        route([(Draft(one.number, person, one.place_path), one) for one in waiting], now)
+        waiting = list(hers.exclude(way__in=MANUAL_CHANNELS, announced_at__isnull=False) if unchanged else hers)
+        route_notifications([(Addressee(one.number, person, one.place_path), one) for one in waiting], now)
         for one in waiting:
-            if one.way == Way.NONE:
+            if one.way == Channel.NONE:
                 one.done_at, one.outcome = now, Notification.Outcome.LAPSED
         Notification.objects.bulk_update(waiting, ["way", "ready_at", "done_at", "outcome"])
     return row
 
 
-def link_wechat(*, person: Person, openid: str, by: Viewer, now: datetime) -> Wish:
+def switch_to_wechat_notifications(*, person: Person, openid: str, by: Viewer, now: datetime) -> Wish:
     """Notify a person by WeChat from now on, at the same frequency as before."""
     pace = Wish.objects.filter(person=person).values_list("pace", flat=True).first() or Pace.ONCE
-    return wish(person=person, way=Way.WECHAT, address=openid, pace=pace, by=by, now=now)
+    return set_notification_preference(person=person, way=Channel.WECHAT, address=openid, pace=pace, by=by, now=now)
 
 
-def list_shown(rows: Iterable[Notification]) -> str:
+def encode_shown_message_ids(rows: Iterable[Notification]) -> str:
     """Return the short ids of the messages that a page shows, joined for the `said` parameter."""
-    return "-".join(row.uuid.hex[:SHOWN] for row in rows)
+    return "-".join(row.uuid.hex[:SHORT_ID_LENGTH] for row in rows)
 
 
-def _record_shown(rows: QuerySet[Notification], said: str, outcome: str, by: Viewer, now: datetime) -> int:
+def _mark_shown_messages_heard(rows: QuerySet[Notification], said: str, outcome: str, by: Viewer, now: datetime) -> int:
     """Mark the messages that a page showed as heard, even if lapsed since, but none that came later."""
     names = set(said.split("-"))
-    unheard = rows.exclude(outcome__in=HEARD).order_by("pk")
-    shown = [row for row in unheard if row.uuid.hex[:SHOWN] in names]
-    kinds.reword(shown, now)
-    hearing.record_heard(shown, outcome=outcome, by_ref=by.ref, now=now)
+    unheard = rows.exclude(outcome__in=DELIVERED_OUTCOMES).order_by("pk")
+    shown = [row for row in unheard if row.uuid.hex[:SHORT_ID_LENGTH] in names]
+    kinds.refresh_notification_wording(shown, now)
+    hearing.mark_notifications_delivered(shown, outcome=outcome, by_ref=by.ref, now=now)
     return len(shown)
 
 
-def told(*, numbers: Sequence[str], reached: bool, by: Viewer, now: datetime, said: str = "") -> int:
+def record_contact_attempt(*, numbers: Sequence[str], reached: bool, by: Viewer, now: datetime, said: str = "") -> int:
     """Record a call or visit: mark the recipients' pending messages as delivered, or count a failed try.
 
     With `said`, only the messages that the worker saw are marked; one that came meanwhile stays pending.
     """
-    listed = Notification.objects.filter(worked_by(by), way__in=LISTED)
+    listed = Notification.objects.filter(build_worker_scope_filter(by), way__in=MANUAL_CHANNELS)
     named = (listed if said else listed.filter(done_at=None)).filter(number__in=numbers)
     hers = listed.filter(Q(number__in=numbers) | Q(person__in=set(named.values_list("person", flat=True)) - {None}))
     with transaction.atomic():
         if reached and said:
-            changed = _record_shown(hers, said, Notification.Outcome.TOLD, by, now)
+            changed = _mark_shown_messages_heard(hers, said, Notification.Outcome.TOLD, by, now)
         else:
             changed = hers.filter(done_at=None).update(tries=F("tries") + 1)
             if reached:
-                hearing.record_said(hers, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now)
+                hearing.mark_pending_as_delivered(hers, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now)
     if not changed:
         raise Http404
     return changed
 
 
-def confirm_read(*, person: Person, said: str, by: Viewer, now: datetime) -> int:
+def mark_notifications_read(*, person: Person, said: str, by: Viewer, now: datetime) -> int:
     """Mark messages as read by their recipient online, so that nobody has to pass them on."""
     if str(person.uuid) != by.person:
         raise Http404
-    rows = Notification.objects.filter(not_withheld(by), person=person)
-    return _record_shown(rows, said, Notification.Outcome.READ, by, now)
+    rows = Notification.objects.filter(build_not_withheld_filter(by), person=person)
+    return _mark_shown_messages_heard(rows, said, Notification.Outcome.READ, by, now)
 
 
-def settle(*, number: str, by: Viewer, now: datetime) -> None:
+def close_pending_notifications(*, number: str, by: Viewer, now: datetime) -> None:
     """Mark a number's pending notifications as delivered, because the recipient has already acted."""
     rows = Notification.objects.filter(number=number)
-    hearing.record_said(rows, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now)
+    hearing.mark_pending_as_delivered(rows, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now)
 
 
 def withdraw_news(*, number: str, about: str, now: datetime) -> None:
@@ -256,11 +284,11 @@ def withdraw_news(*, number: str, about: str, now: datetime) -> None:
     hearing.lapse_waiting(Notification.objects.filter(number=number, about=about), now)
 
 
-def lapse(*, now: datetime) -> int:
+def expire_stale_notifications(*, now: datetime) -> int:
     """Expire stale notifications; one without an expiry lapses after a month unless its app awaits it."""
     waiting = Notification.objects.filter(done_at=None)
-    old = Q(stale_at=None, at__lt=now - rules.LAPSES) & ~Q(kind__in=kinds.list_awaited())
+    old = Q(stale_at=None, at__lt=now - rules.MAX_PENDING_AGE) & ~Q(kind__in=kinds.list_awaited_kinds())
     rows = waiting.filter(old | Q(stale_at__lte=now))
     dropped = hearing.lapse_waiting(rows, now) if rows.exists() else 0
-    reworded = list(waiting.filter(HERE, kind__in=kinds.list_reworded()))
-    return dropped + hearing.drop_stale(reworded, kinds.reword(reworded, now), now)
+    reworded = list(waiting.filter(RECIPIENT_NOT_DEPARTED, kind__in=kinds.list_reworded_kinds()))
+    return dropped + hearing.lapse_outdated_rows(reworded, kinds.refresh_notification_wording(reworded, now), now)

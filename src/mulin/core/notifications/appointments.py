@@ -16,30 +16,30 @@ from django.db.models import Q, QuerySet
 
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications import actions, direct, kinds
-from mulin.core.notifications.actions import AT_A_DISTANCE, Details, Draft
-from mulin.core.notifications.date_wording import Difference, Slot, Style, word_dates
-from mulin.core.notifications.kinds import Wording
-from mulin.core.notifications.models import DATED, HEARD, Notification
+from mulin.core.notifications.actions import REMOTE_CHANNELS, Addressee, MessageDetails
+from mulin.core.notifications.date_wording import DateBelief, DateWordingStyle, Slot, compose_date_message
+from mulin.core.notifications.kinds import MessageWording
+from mulin.core.notifications.models import DATE_KIND_PREFIX, DELIVERED_OUTCOMES, Notification
 from mulin.core.people.models import Person
 from mulin.core.registry import Registry
 
 LAPSED = Notification.Outcome.LAPSED
-_styles: Registry[str, Style] = Registry()
+_styles: Registry[str, DateWordingStyle] = Registry()
 
 
 @dataclass(frozen=True)
-class Subject:
+class AppointmentSubject:
     """The thing that dates belong to; `nothing_left` means that none of them takes place after this change."""
 
     about: str
-    style: Style
+    style: DateWordingStyle
     title: str = ""
     link: str = ""
     nothing_left: bool = False
 
 
 @dataclass(frozen=True)
-class Change:
+class DateChange:
     """One date of a subject, before and after a change; None means that it does not take place.
 
     `in_doubt`: people were warned not to rely on `before`, so they are notified even if it holds again.
@@ -53,12 +53,12 @@ class Change:
 
 
 @dataclass(frozen=True)
-class Notice:
+class DateChangeNotice:
     """A change of date and one person whom it concerns."""
 
-    draft: Draft
-    subject: Subject
-    change: Change
+    draft: Addressee
+    subject: AppointmentSubject
+    change: DateChange
     app: str = direct.APP
 
     @property
@@ -67,16 +67,22 @@ class Notice:
         return self.subject.about, self.draft.person.pk if self.draft.person else self.draft.number
 
 
-def for_people(people: Iterable[Person | None], subject: Subject, change: Change) -> list[Notice]:
+def build_notices_for_people(
+    people: Iterable[Person | None], subject: AppointmentSubject, change: DateChange
+) -> list[DateChangeNotice]:
     """Return a notice of the same change of date for each of the given residents."""
-    return [Notice(direct.to_person(person), subject, change) for person in people if person]
+    return [DateChangeNotice(direct.build_person_addressee(person), subject, change) for person in people if person]
 
 
-def register(*styles: Style) -> None:
+def register(*styles: DateWordingStyle) -> None:
     """Register an app's wording styles for date notifications, in `AppConfig.ready`."""
     for style in styles:
-        _styles.add(DATED + style.name, style)
-        kinds.register(kinds.Kind(DATED + style.name, reword=_reword, on_told_late=_correct))
+        _styles.add(DATE_KIND_PREFIX + style.name, style)
+        kinds.register(
+            kinds.NotificationKind(
+                DATE_KIND_PREFIX + style.name, reword=_reword_date_messages, on_told_late=_correct_superseded_message
+            )
+        )
 
 
 def _dump_slot(slot: Slot | None) -> list[str] | None:
@@ -90,83 +96,87 @@ def _load_slot(stored: list[str] | None) -> Slot | None:
     return Slot(datetime.fromisoformat(starts), datetime.fromisoformat(ends) if ends else None, place)
 
 
-def _dump_date(key: str, date: Difference) -> list[Any]:
+def _dump_date(key: str, date: DateBelief) -> list[Any]:
     return [key, [_dump_slot(slot) for slot in date.known], _dump_slot(date.holds), date.why, date.back]
 
 
-def _load_dates(row: Notification) -> dict[str, Difference]:
+def _load_dates(row: Notification) -> dict[str, DateBelief]:
     return {
-        key: Difference(tuple(map(_load_slot, known)), _load_slot(holds), why, back)
+        key: DateBelief(tuple(map(_load_slot, known)), _load_slot(holds), why, back)
         for key, known, holds, why, back in row.dates["dates"]
     }
 
 
-def _load_subject(row: Notification) -> Subject:
-    return Subject(row.about, _styles[row.kind], row.dates["title"], row.link, row.dates["nothing_left"])
+def _load_subject(row: Notification) -> AppointmentSubject:
+    return AppointmentSubject(row.about, _styles[row.kind], row.dates["title"], row.link, row.dates["nothing_left"])
 
 
-def _word(subject: Subject, dates: dict[str, Difference], now: datetime) -> Wording | None:
-    return word_dates(subject.style, subject.title, dates, now, nothing_left=subject.nothing_left)
+def _word_subject_dates(
+    subject: AppointmentSubject, dates: dict[str, DateBelief], now: datetime
+) -> MessageWording | None:
+    return compose_date_message(subject.style, subject.title, dates, now, nothing_left=subject.nothing_left)
 
 
-def _reword(rows: Sequence[Notification], now: datetime) -> dict[int, Wording | None]:
-    return {row.pk: _word(_load_subject(row), _load_dates(row), now) for row in rows}
+def _reword_date_messages(rows: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
+    return {row.pk: _word_subject_dates(_load_subject(row), _load_dates(row), now) for row in rows}
 
 
-def _about(references: Collection[str]) -> QuerySet[Notification]:
+def _list_date_messages_about(references: Collection[str]) -> QuerySet[Notification]:
     return Notification.objects.filter(about__in=references, kind__in=list(_styles))
 
 
-def _add_known(date: Difference, slots: Iterable[Slot | None]) -> Difference:
+def _add_believed_slots(date: DateBelief, slots: Iterable[Slot | None]) -> DateBelief:
     return replace(date, known=tuple(dict.fromkeys((*date.known, *slots))))
 
 
-class _Account:
+class _RecipientDates:
     """The dates that one person has heard about one subject, and the messages still pending."""
 
-    def __init__(self, draft: Draft, app: str, subject: Subject) -> None:
+    def __init__(self, draft: Addressee, app: str, subject: AppointmentSubject) -> None:
         self.draft, self.app, self.subject = draft, app, subject
         self.heard: dict[str, Slot | None] = {}
-        self.dates: dict[str, Difference] = {}
+        self.dates: dict[str, DateBelief] = {}
         self.waiting: list[Notification] = []
         self.changed = False
 
     def absorb_message(self, row: Notification) -> None:
         """Merge one of the recipient's stored messages into this state; call it oldest first."""
-        if row.outcome in HEARD:
+        if row.outcome in DELIVERED_OUTCOMES:
             self.heard |= {key: date.holds for key, date in _load_dates(row).items()}
         elif row.done_at is None:
             self.waiting.append(row)
             # A gateway that gave no answer may have sent it, and a link may have been opened.
             may_have_arrived = row.announced_at is not None
             for key, stored in _load_dates(row).items():
-                date = _add_known(stored, self.dates[key].known if key in self.dates else ())  # two merged records
-                self.dates[key] = _add_known(date, [date.holds]) if may_have_arrived else date
+                date = _add_believed_slots(
+                    stored, self.dates[key].known if key in self.dates else ()
+                )  # two merged records
+                self.dates[key] = _add_believed_slots(date, [date.holds]) if may_have_arrived else date
 
-    def apply_date_change(self, change: Change, now: datetime) -> None:
+    def apply_date_change(self, change: DateChange, now: datetime) -> None:
         """Give one date its new value, keeping every value that the recipient may still believe."""
-        date = self.dates.get(change.key) or Difference((change.before,), change.before)
+        date = self.dates.get(change.key) or DateBelief((change.before,), change.before)
         if self.subject.style.agreed and not any(slot and slot.over_at > now for slot in date.known):
-            date = _add_known(date, [date.holds])
+            date = _add_believed_slots(date, [date.holds])
         if change.key in self.heard:
-            date = _add_known(date, [self.heard[change.key]])
+            date = _add_believed_slots(date, [self.heard[change.key]])
         if change.in_doubt:
-            date = _add_known(date, [None])
+            date = _add_believed_slots(date, [None])
         back = date.back or change.in_doubt or change.key in self.heard
         self.dates[change.key] = replace(date, holds=change.after, why=change.why, back=back)
         self.changed = True
 
     def build_message(self, now: datetime) -> Notification:
         """Return the recipient's new message; one with nothing to say is created lapsed, only to store the dates."""
-        wording, subject = _word(self.subject, self.dates, now), self.subject
+        wording, subject = _word_subject_dates(self.subject, self.dates, now), self.subject
         ahead = [slot for date in self.dates.values() for slot in date.slots if slot.over_at > now]
-        details = Details(
-            kind=DATED + subject.style.name,
+        details = MessageDetails(
+            kind=DATE_KIND_PREFIX + subject.style.name,
             short=wording.short if wording else None,
             link=subject.link,
             until=max((slot.over_at for slot in ahead), default=now),
         )
-        row = actions.build(self.app, self.draft, subject.about, wording.text if wording else "", details)
+        row = actions.build_notification(self.app, self.draft, subject.about, wording.text if wording else "", details)
         row.dates = {
             "title": subject.title,
             "nothing_left": subject.nothing_left,
@@ -178,35 +188,41 @@ class _Account:
         return row
 
 
-def _draft_of(row: Notification) -> Draft:
-    return Draft(row.number, row.person, row.place_path, phone=row.person is None and row.way in AT_A_DISTANCE)
+def _get_message_addressee(row: Notification) -> Addressee:
+    return Addressee(row.number, row.person, row.place_path, phone=row.person is None and row.way in REMOTE_CHANNELS)
 
 
-def _open_accounts(notices: Sequence[Notice], references: Collection[str]) -> dict[tuple[str, object], _Account]:
-    accounts: dict[tuple[str, object], _Account] = {}
+def _load_recipient_dates(
+    notices: Sequence[DateChangeNotice], references: Collection[str]
+) -> dict[tuple[str, object], _RecipientDates]:
+    accounts: dict[tuple[str, object], _RecipientDates] = {}
     for one in notices:
-        accounts.setdefault(one.account, _Account(one.draft, one.app, one.subject))
-    rows = _about(references).exclude(outcome=LAPSED).select_related("person").order_by("pk")
+        accounts.setdefault(one.account, _RecipientDates(one.draft, one.app, one.subject))
+    rows = _list_date_messages_about(references).exclude(outcome=LAPSED).select_related("person").order_by("pk")
     for row in rows.select_for_update(of=("self",)):
         key = (row.about, row.person_id or row.number)
-        accounts.setdefault(key, _Account(_draft_of(row), row.app, _load_subject(row))).absorb_message(row)
+        accounts.setdefault(
+            key, _RecipientDates(_get_message_addressee(row), row.app, _load_subject(row))
+        ).absorb_message(row)
     return accounts
 
 
-def _save_accounts(accounts: Iterable[_Account], now: datetime) -> list[Notification]:
+def _replace_pending_messages(accounts: Iterable[_RecipientDates], now: datetime) -> list[Notification]:
     changed = [one for one in accounts if one.changed]
     if replaced := [row.pk for one in changed for row in one.waiting]:
         Notification.objects.filter(pk__in=replaced).update(done_at=now, outcome=LAPSED)
     messages = [(one, one.build_message(now)) for one in changed]
-    return actions.put_down([(one.draft, row) for one, row in messages if row.text or one.waiting], now)
+    return actions.save_routed_notifications(
+        [(one.draft, row) for one, row in messages if row.text or one.waiting], now
+    )
 
 
-def announce(
-    notices: Sequence[Notice],
+def announce_date_changes(
+    notices: Sequence[DateChangeNotice],
     *,
     now: datetime,
     by: Viewer = SYSTEM,
-    bystanders: Sequence[tuple[Subject, Change]] = (),
+    bystanders: Sequence[tuple[AppointmentSubject, DateChange]] = (),
 ) -> list[Notification]:
     """Notify people, except the actor, of changed dates in the caller's transaction; return the messages.
 
@@ -217,7 +233,7 @@ def announce(
     references = {one.subject.about for one in notices} | {subject.about for subject, _change in bystanders}
     if not references:
         return []
-    accounts = _open_accounts(notices, references)
+    accounts = _load_recipient_dates(notices, references)
     done = set()
     for one in notices:
         if (one.account, one.change) not in done:
@@ -232,31 +248,33 @@ def announce(
         # Whoever made the change knows it already.
         if one.draft.person and str(one.draft.person.uuid) == by.person:
             accounts[one.account].dates.pop(one.change.key, None)
-    return _save_accounts(accounts.values(), now)
+    return _replace_pending_messages(accounts.values(), now)
 
 
-def _correct(row: Notification, now: datetime) -> None:
+def _correct_superseded_message(row: Notification, now: datetime) -> None:
     """Queue a correction for a person who was told a message that a newer one had already replaced."""
-    hers = _about([row.about]).filter(Q(person=row.person) if row.person else Q(number=row.number))
+    hers = _list_date_messages_about([row.about]).filter(Q(person=row.person) if row.person else Q(number=row.number))
     later = list(hers.filter(pk__gt=row.pk).select_related("person").order_by("pk"))
-    if not later or later[-1].outcome in HEARD:
+    if not later or later[-1].outcome in DELIVERED_OUTCOMES:
         return
-    account = _Account(_draft_of(later[-1]), later[-1].app, _load_subject(later[-1]))
+    account = _RecipientDates(_get_message_addressee(later[-1]), later[-1].app, _load_subject(later[-1]))
     for one in later:
         account.dates |= _load_dates(one)
     for key, told in _load_dates(row).items():
         if key in account.dates:
             account.dates[key] = replace(account.dates[key], known=(told.holds,), back=True)
     account.waiting, account.changed = [one for one in later if one.done_at is None], True
-    _save_accounts([account], now)
+    _replace_pending_messages([account], now)
 
 
-def list_waiting(about: Collection[str]) -> QuerySet[Notification]:
+def list_pending_date_messages(about: Collection[str]) -> QuerySet[Notification]:
     """Return the undelivered date notifications about the given subjects."""
-    return _about(about).filter(done_at=None)
+    return _list_date_messages_about(about).filter(done_at=None)
 
 
-def drop(about: Collection[str], *, now: datetime, people: Collection[Person] | None = None) -> None:
+def cancel_pending_date_messages(
+    about: Collection[str], *, now: datetime, people: Collection[Person] | None = None
+) -> None:
     """Cancel pending date notifications about subjects that have begun, or only those for `people`."""
-    rows = list_waiting(about)
+    rows = list_pending_date_messages(about)
     (rows if people is None else rows.filter(person__in=people)).update(done_at=now, outcome=LAPSED)

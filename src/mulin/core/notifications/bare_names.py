@@ -12,7 +12,7 @@ from uuid import UUID
 
 from django.utils.translation import gettext as _
 
-from mulin.core.notifications.actions import Draft
+from mulin.core.notifications.actions import Addressee
 from mulin.core.notifications.contacts import Contact
 from mulin.core.notifications.models import BY_NAME
 from mulin.core.registry import Registry
@@ -31,9 +31,9 @@ def encode_line(line: UUID) -> str:
     return BY_NAME + urlsafe_b64encode(line.bytes).decode().rstrip("=")
 
 
-def address_line(line: UUID, place_path: str) -> Draft:
+def address_line(line: UUID, place_path: str) -> Addressee:
     """Return the name on a line as an addressee, to be reached by the workers of the given place."""
-    return Draft(encode_line(line), None, place_path)
+    return Addressee(encode_line(line), None, place_path)
 
 
 def find_contacts(numbers: Iterable[str]) -> dict[str, Contact]:

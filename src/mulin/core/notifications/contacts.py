@@ -20,15 +20,15 @@ class Contact:
     page: str = ""
 
 
-Resolver = Callable[[Iterable[str]], dict[str, Contact]]
-_resolvers: Registry[str, Resolver] = Registry()
+ContactResolver = Callable[[Iterable[str]], dict[str, Contact]]
+_resolvers: Registry[str, ContactResolver] = Registry()
 
 
-def register(app: str, resolve: Resolver) -> None:
+def register(app: str, resolve: ContactResolver) -> None:
     """Register an app's function that resolves its register numbers to contacts."""
     _resolvers.add(app, resolve)
 
 
-def contacts(app: str, numbers: Iterable[str]) -> dict[str, Contact]:
+def resolve_contacts(app: str, numbers: Iterable[str]) -> dict[str, Contact]:
     """Return the contact behind each of an app's register numbers, in one lookup."""
     return _resolvers[app](numbers)

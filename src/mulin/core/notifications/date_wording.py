@@ -10,9 +10,9 @@ from functools import partial
 from itertools import pairwise
 from typing import NamedTuple
 
-from mulin.core.news import day, moment, sentence
-from mulin.core.notifications.kinds import Wording
-from mulin.core.notifications.short_forms import Form, Short, brief_time
+from mulin.core.news import ensure_full_stop, format_chinese_date, format_chinese_datetime
+from mulin.core.notifications.kinds import MessageWording
+from mulin.core.notifications.short_forms import ShortMessage, TemplateKind, format_brief_time
 from mulin.core.records.days import ZONE
 
 NOON, EVENING = 12, 18
@@ -42,7 +42,7 @@ class Slot:
 
 
 @dataclass(frozen=True)
-class Difference:
+class DateBelief:
     """One date: every value that the recipient may believe, and the true one; None means cancelled.
 
     `back` says that the recipient has heard of this date before.
@@ -71,7 +71,7 @@ class Phrase(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Style:
+class DateWordingStyle:
     """An app's phrases for its dates; `moved` and `new` stand in for a missing `relocated` or `kept`.
 
     With `agreed`, the recipient may know of a date before any message, so its cancellation is always sent.
@@ -95,77 +95,77 @@ class Style:
 @dataclass
 class _Sentence:
     phrase: Phrase
-    form: Form
+    form: TemplateKind
     was: list[Slot] = field(default_factory=list)
     when: list[Slot] = field(default_factory=list)
     count: int = 1
 
 
-def _part_of_day(at: datetime) -> str:
+def _name_part_of_day(at: datetime) -> str:
     return "上午" if at.hour < NOON else "下午" if at.hour < EVENING else "晚上"
 
 
-def speak_slot(slot: Slot, *, end: bool = True, digits: bool = False) -> str:
+def format_spoken_slot(slot: Slot, *, end: bool = True, digits: bool = False) -> str:
     """Format a time slot in Chinese, as one would say it on the telephone.
 
-    >>> speak_slot(Slot(datetime(2026, 10, 9, 9, tzinfo=ZONE), datetime(2026, 10, 9, 14, 30, tzinfo=ZONE)))
+    >>> format_spoken_slot(Slot(datetime(2026, 10, 9, 9, tzinfo=ZONE), datetime(2026, 10, 9, 14, 30, tzinfo=ZONE)))
     '10月9日（星期五）上午9点到下午2点半'
     """
     starts = slot.starts.astimezone(ZONE)
     if slot.days:
-        return "到".join(map(day, slot.days))
+        return "到".join(map(format_chinese_date, slot.days))
     if digits:
         until = f"到{slot.ends.astimezone(ZONE):%H:%M}" if end and slot.ends else ""
-        return f" {day(starts.date())} {starts:%H:%M}{until} "
+        return f" {format_chinese_date(starts.date())} {starts:%H:%M}{until} "
     if not (end and slot.ends):
-        return moment(starts)
+        return format_chinese_datetime(starts)
     ends = slot.ends.astimezone(ZONE)
-    until = moment(ends)
+    until = format_chinese_datetime(ends)
     if ends.date() == starts.date():
-        until = until.partition("）")[2].replace("下午12点", "中午12点").removeprefix(_part_of_day(starts))
-    return f"{moment(starts)}到{until}"
+        until = until.partition("）")[2].replace("下午12点", "中午12点").removeprefix(_name_part_of_day(starts))
+    return f"{format_chinese_datetime(starts)}到{until}"
 
 
-def _brief_slot(slot: Slot, *, end: bool = True) -> str:
+def _format_slot_briefly(slot: Slot, *, end: bool = True) -> str:
     if slot.days:
-        return "-".join(map(brief_time, slot.days))
+        return "-".join(map(format_brief_time, slot.days))
     if not (end and slot.ends):
-        return brief_time(slot.starts)
-    same_day = brief_time(slot.starts.astimezone(ZONE).date())
-    return f"{brief_time(slot.starts)}-{brief_time(slot.ends).removeprefix(same_day)}"
+        return format_brief_time(slot.starts)
+    same_day = format_brief_time(slot.starts.astimezone(ZONE).date())
+    return f"{format_brief_time(slot.starts)}-{format_brief_time(slot.ends).removeprefix(same_day)}"
 
 
-def _join(separator: str, texts: Iterable[str]) -> str:
+def _join_unique(separator: str, texts: Iterable[str]) -> str:
     return separator.join(dict.fromkeys(texts))
 
 
-def _list_slots(slots: Sequence[Slot], separator: str, say: Callable[[Slot], str]) -> str:
+def _format_slot_list(slots: Sequence[Slot], separator: str, say: Callable[[Slot], str]) -> str:
     weekly = all((b.starts - a.starts, b.over_at - a.over_at) == (WEEK, WEEK) for a, b in pairwise(slots))
     if weekly and len(slots) > LISTED_AT_MOST and separator == "、":
-        return f"{say(slots[0])}起每星期，到{day(slots[-1].starts.astimezone(ZONE).date())}为止"
-    return _join(separator, map(say, slots))
+        return f"{say(slots[0])}起每星期，到{format_chinese_date(slots[-1].starts.astimezone(ZONE).date())}为止"
+    return _join_unique(separator, map(say, slots))
 
 
-def _choose_sentence(style: Style, one: Difference, now: datetime) -> _Sentence | None:
+def _choose_sentence(style: DateWordingStyle, one: DateBelief, now: datetime) -> _Sentence | None:
     believed = [slot for slot in one.known if slot]
     holds = one.holds if one.holds and one.holds.over_at > now else None
     if holds is None:
         vain = [slot for slot in believed if slot.over_at > now and slot != one.holds]
-        return _Sentence(style.off, Form.CANCELLED, was=vain) if vain else None
+        return _Sentence(style.off, TemplateKind.CANCELLED, was=vain) if vain else None
     if other_times := [slot for slot in believed if (slot.starts, slot.ends) != (holds.starts, holds.ends)]:
-        return _Sentence(style.moved, Form.MOVED, other_times, [holds])
+        return _Sentence(style.moved, TemplateKind.MOVED, other_times, [holds])
     if other_places := [slot for slot in believed if slot != holds]:
-        return _Sentence(style.relocated or style.moved, Form.MOVED, other_places, [holds])
+        return _Sentence(style.relocated or style.moved, TemplateKind.MOVED, other_places, [holds])
     if one.known == (holds,):
-        return _Sentence(style.moved, Form.MOVED, believed, [holds]) if style.asks_again else None
-    return _Sentence(style.kept if style.kept and one.back else style.new, Form.DATE, when=[holds])
+        return _Sentence(style.moved, TemplateKind.MOVED, believed, [holds]) if style.asks_again else None
+    return _Sentence(style.kept if style.kept and one.back else style.new, TemplateKind.DATE, when=[holds])
 
 
 def _merge_sentences(sentences: Iterable[_Sentence]) -> list[_Sentence]:
     """Merge cancelled dates into one sentence, and likewise new dates at the same place."""
     merged: dict[object, _Sentence] = {}
     for index, one in enumerate(sorted(sentences, key=lambda one: (one.was or one.when)[0].starts)):
-        key: object = index if one.form is Form.MOVED else (one.phrase, one.when[0].place if one.when else "")
+        key: object = index if one.form is TemplateKind.MOVED else (one.phrase, one.when[0].place if one.when else "")
         if (first := merged.setdefault(key, one)) is not one:
             first.was += one.was
             first.when += one.when
@@ -173,37 +173,37 @@ def _merge_sentences(sentences: Iterable[_Sentence]) -> list[_Sentence]:
     return list(merged.values())
 
 
-def _fill(one: _Sentence, title: str, style: Style) -> tuple[str, str]:
-    end, speak = style.names_end, partial(speak_slot, digits=style.digits)
+def _fill_sentence_templates(one: _Sentence, title: str, style: DateWordingStyle) -> tuple[str, str]:
+    end, speak = style.names_end, partial(format_spoken_slot, digits=style.digits)
     same_start = end and bool(one.when) and all(slot.starts == one.when[0].starts for slot in one.was)
     separator = "、" if one.count > 1 else "或"
     words = {
         "title": title,
         "n": "一" if one.count == 1 else one.count,
         "place": one.when[0].place if one.when else "",
-        "old_place": _join("、", (slot.place for slot in one.was)),
+        "old_place": _join_unique("、", (slot.place for slot in one.was)),
     }
     long = one.phrase.long.format(
-        was=_list_slots(one.was, separator, partial(speak, end=same_start)),
-        when=_list_slots(one.when, "、", partial(speak, end=end)),
+        was=_format_slot_list(one.was, separator, partial(speak, end=same_start)),
+        when=_format_slot_list(one.when, "、", partial(speak, end=end)),
         **words,
     )
     short = one.phrase.short.format(
-        was=_list_slots(one.was, separator, partial(_brief_slot, end=False)),
-        when=_list_slots(one.when, "、", partial(_brief_slot, end=end)),
+        was=_format_slot_list(one.was, separator, partial(_format_slot_briefly, end=False)),
+        when=_format_slot_list(one.when, "、", partial(_format_slot_briefly, end=end)),
         **words,
     )
     return re.sub(r" +([，。、])", r"\1", long).strip(), short
 
 
-def _build_short(sentences: Sequence[_Sentence], news: str, title: str, note: str) -> Short:
+def _build_short_form(sentences: Sequence[_Sentence], news: str, title: str, note: str) -> ShortMessage:
     """Build a message's short form; its structured fields are filled only when it is about one date."""
     first = sentences[0]
     if len(sentences) > 1 or first.count > 1 or len({slot.starts for slot in first.was}) > 1:
-        return Short(news, title=title, note=note)
+        return ShortMessage(news, title=title, note=note)
     slot = (first.when or first.was)[0]
     names_former = bool(first.when and first.was) and "{was}" in first.phrase.short
-    return Short(
+    return ShortMessage(
         news,
         form=first.form,
         title=title,
@@ -216,9 +216,9 @@ def _build_short(sentences: Sequence[_Sentence], news: str, title: str, note: st
     )
 
 
-def word_dates(
-    style: Style, title: str, dates: Mapping[str, Difference], now: datetime, *, nothing_left: bool = False
-) -> Wording | None:
+def compose_date_message(
+    style: DateWordingStyle, title: str, dates: Mapping[str, DateBelief], now: datetime, *, nothing_left: bool = False
+) -> MessageWording | None:
     """Return the text that a recipient needs now, or None if the believed dates are correct or past."""
     chosen = [(entry, one) for entry in dates.values() if (one := _choose_sentence(style, entry, now))]
     if not chosen:
@@ -227,8 +227,8 @@ def word_dates(
     for one in sentences:
         if style.all_off and nothing_left and not one.when and one.count > LISTED_AT_MOST:
             one.phrase, one.was = style.all_off, one.was[:1]
-    filled = [_fill(one, title, style) for one in sentences]
-    reasons = _join("", (sentence(entry.why) for entry, _one in chosen if entry.why))
+    filled = [_fill_sentence_templates(one, title, style) for one in sentences]
+    reasons = _join_unique("", (ensure_full_stop(entry.why) for entry, _one in chosen if entry.why))
     text = style.heading.format(title=title) + "".join(long for long, _short in filled) + reasons
     news = "；".join(short for _long, short in filled)
-    return Wording(text, _build_short(sentences, news, title, reasons.removesuffix("。")))
+    return MessageWording(text, _build_short_form(sentences, news, title, reasons.removesuffix("。")))

@@ -5,18 +5,18 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 
-from mulin.core.notifications.actions import LISTED
+from mulin.core.notifications.actions import MANUAL_CHANNELS
 from mulin.core.notifications.models import Notification
 from mulin.core.places.models import Facility
 from mulin.core.places.open_days import OpenDays
-from mulin.core.records.days import end_of, local_day, midnight
+from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 
 HOUR = timedelta(hours=1)
 OFFICE_CLOSES = 17 * HOUR
 
 
 @dataclass(frozen=True)
-class Allowance:
+class TimeAllowance:
     """A period of `days` after the day of notification, and at least `working_days` if a worker must call.
 
     It ends at midnight, or if `hourly` at the full hour.
@@ -27,8 +27,8 @@ class Allowance:
     hourly: bool = False
 
 
-def compute_deadline(
-    allowance: Allowance,
+def compute_response_deadline(
+    allowance: TimeAllowance,
     told_at: datetime,
     *,
     rung: bool = False,
@@ -41,31 +41,31 @@ def compute_deadline(
     The last day is one on which `place` is open. `latest` is the time of the event itself, which no deadline
     outlasts. To compute many deadlines, pass the same `open_days`.
     """
-    open_days, told_on = open_days or OpenDays(), local_day(told_at)
+    open_days, told_on = open_days or OpenDays(), to_local_date(told_at)
     day = told_on + timedelta(days=allowance.days)
     if rung and allowance.working_days:
         day = max(day, open_days.calendar.add_working_days(told_on, allowance.working_days))
     if place is not None:
         day = open_days.find_next_open_day(place, day) or day
-    end = end_of(day)
+    end = end_of_day(day)
     if allowance.hourly:
         # The time of day of the notification, rounded up to a full hour.
-        hour = -((midnight(told_on) - told_at) // HOUR) * HOUR
+        hour = -((start_of_day(told_on) - told_at) // HOUR) * HOUR
         # What a worker reads out from her list must still be true when she ticks it off.
-        end = midnight(day) + (max(hour, OFFICE_CLOSES) if rung else hour)
+        end = start_of_day(day) + (max(hour, OFFICE_CLOSES) if rung else hour)
     return min(end, latest) if latest else end
 
 
-def last_day_before(deadline: datetime) -> date:
+def get_last_day_of_deadline(deadline: datetime) -> date:
     """Return the last day of a deadline; a midnight belongs to the day it ends."""
-    return local_day(deadline - timedelta(microseconds=1))
+    return to_local_date(deadline - timedelta(microseconds=1))
 
 
-def is_rung(message: Notification) -> bool:
+def is_delivered_by_worker(message: Notification) -> bool:
     """Return whether a worker delivers the message, by telephone or at the door."""
-    return message.way in LISTED
+    return message.way in MANUAL_CHANNELS
 
 
-def list_unheard(kind: str) -> set[tuple[str, int | None]]:
+def list_undelivered_recipients(kind: str) -> set[tuple[str, int | None]]:
     """Return the subject reference and person id of each pending message of a kind."""
     return set(Notification.objects.filter(kind=kind, done_at=None).values_list("about", "person"))

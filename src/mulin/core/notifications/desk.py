@@ -17,21 +17,21 @@ from django.utils.http import url_has_allowed_host_and_scheme
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop, ngettext, pgettext
 
-from mulin.core.access.actions import look
+from mulin.core.access.actions import log_access
 from mulin.core.exports import Disclosure
-from mulin.core.language import in_english
+from mulin.core.language import is_english_active
 from mulin.core.notifications import actions, queries
-from mulin.core.notifications.forms import WishForm
-from mulin.core.notifications.models import Way
-from mulin.core.notifications.profile import WAYS
-from mulin.core.notifications.queries import Line
-from mulin.core.notifications.table import waiting_table
-from mulin.core.notifications.views import read_wish
-from mulin.core.pages import Request, page
-from mulin.core.pdf_response import as_pdf
-from mulin.core.people.record_desk import build_subject, get_person
-from mulin.core.places.queries import community_of, find_duty_phone, street
-from mulin.core.records.days import local_day
+from mulin.core.notifications.forms import NotificationPreferenceForm
+from mulin.core.notifications.models import Channel
+from mulin.core.notifications.profile import CHANNEL_LABELS
+from mulin.core.notifications.queries import RecipientRow
+from mulin.core.notifications.table import build_recipient_export_rows
+from mulin.core.notifications.views import build_preference_form_context
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.pdf_response import render_pdf_response
+from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404
+from mulin.core.places.queries import find_community_of_path, find_subdistrict, get_duty_phone
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import (
     Action,
     BulkAction,
@@ -41,57 +41,59 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
     serve_action,
     serve_list,
 )
 from mulin.engines import typeset
 
-ROWS = 20
-ON_PAPER = 200
-IN_A_CELL = 800  # characters; more go on in the next row
+PAGE_SIZE = 20
+MAX_PRINTED_RECIPIENTS = 200
+MAX_CELL_LENGTH = 800  # characters; more go on in the next row
 
 
-def _build_bulk_action(request: Request, lines: list[Line], *, reached: bool) -> Action:
+def _build_bulk_action(request: Request, lines: list[RecipientRow], *, reached: bool) -> Action:
     numbers = [line.number for line in lines]
     return Action(
         _("标为已通知") if reached else _("标为未联系上"),
-        lambda _form: actions.told(numbers=numbers, reached=reached, by=request.viewer, now=timezone.now()),
+        lambda _form: actions.record_contact_attempt(
+            numbers=numbers, reached=reached, by=request.viewer, now=timezone.now()
+        ),
         note=_("这些居民的待通知消息都记为已通知，不再列出。") if reached else _("记一次联系未果，排到名单后面。"),
     )
 
 
-def _build_message_cell(line: Line) -> Cell:
+def _build_message_cell(line: RecipientRow) -> Cell:
     return Cell(f"{line.contact.name} {line.contact.door}".strip(), note=f"{line.words} {line.shown_number}")
 
 
-def _build_contact_cell(line: Line) -> Cell:
-    if line.way == Way.CALL:
+def _build_contact_cell(line: RecipientRow) -> Cell:
+    if line.way == Channel.CALL:
         return Cell(_("拨打"), post=reverse("notifications:phone", args=[line.number]))
-    return Cell(WAYS[line.way], note=_("没有电话和门牌") if line.nowhere else "")
+    return Cell(CHANNEL_LABELS[line.way], note=_("没有电话和门牌") if line.nowhere else "")
 
 
-def _build_outcome_cell(label: str, outcome: str, line: Line) -> Cell:
+def _build_outcome_cell(label: str, outcome: str, line: RecipientRow) -> Cell:
     query = {"outcome": outcome} | ({"said": line.said} if outcome == "told" else {})
     return Cell(label, post=reverse("notifications:told", args=[line.number], query=query))
 
 
-@page(verb="people.edit", post=True)
-def waiting(request: Request) -> HttpResponse:
+@declare_page_access(verb="people.edit", post=True)
+def list_residents_to_notify(request: Request) -> HttpResponse:
     """Show the residents whom staff must notify and what to tell them; one click records each outcome."""
     viewer = request.viewer
     listing = Listing(
         title=gettext_lazy("通知居民"),
-        rows=queries.lines(list(queries.waiting(viewer)), viewer, timezone.now()),
+        rows=queries.build_recipient_rows(list(queries.list_waiting_recipients(viewer)), viewer, timezone.now()),
         views=[
-            ListView(_("全部")),
-            *(ListView(WAYS[way], f"?way={way}") for way in actions.LISTED),
-            ListView(_("联系不上"), "?reach=no"),
+            ListTab(_("全部")),
+            *(ListTab(CHANNEL_LABELS[way], f"?way={way}") for way in actions.MANUAL_CHANNELS),
+            ListTab(_("联系不上"), "?reach=no"),
         ],
         filters=[
             SearchFilter(_("姓名、门牌或内容"), ["contact__name", "contact__door", "words", "shown_number"]),
-            ChoiceFilter("way", _("通知方式"), [(way, WAYS[way]) for way in actions.LISTED]),
+            ChoiceFilter("way", _("通知方式"), [(way, CHANNEL_LABELS[way]) for way in actions.MANUAL_CHANNELS]),
             ChoiceFilter("reach", _("能否联系上"), [("yes", _("还能联系")), ("no", _("联系不上"))]),
         ],
         columns=[
@@ -99,7 +101,7 @@ def waiting(request: Request) -> HttpResponse:
             Column(
                 _("等待自"),
                 lambda line: Cell(
-                    local_day(line.since),
+                    to_local_date(line.since),
                     note=ngettext("已联系 %(n)s 次", "已联系 %(n)s 次", line.tries) % {"n": line.tries}
                     if line.tries
                     else "",
@@ -118,28 +120,30 @@ def waiting(request: Request) -> HttpResponse:
         links=[Link(_("打印上门单"), reverse("notifications:doors_pdf"), "printer")],
         export=Export(
             lambda lines: Disclosure([line.contact.subject for line in lines], "door", gettext_noop("告诉他们进展")),
-            waiting_table,
+            build_recipient_export_rows,
         ),
         empty=_("没有待通知的居民"),
-        per_page=ROWS,
+        per_page=PAGE_SIZE,
     )
     return serve_list(request, listing)
 
 
-@page(verb="people.edit")
-def waiting_pdf(request: Request) -> HttpResponse:
+@declare_page_access(verb="people.edit")
+def download_visit_list(request: Request) -> HttpResponse:
     """Return a printable PDF of the homes to visit with a message, for residents without a telephone."""
-    viewer, today = request.viewer, local_day(timezone.now())
-    lines = queries.lines(list(queries.waiting(viewer, Way.VISIT)[:ON_PAPER]), viewer, timezone.now())
+    viewer, today = request.viewer, to_local_date(timezone.now())
+    lines = queries.build_recipient_rows(
+        list(queries.list_waiting_recipients(viewer, Channel.VISIT)[:MAX_PRINTED_RECIPIENTS]), viewer, timezone.now()
+    )
     if not lines:
         messages.info(request, _("现在没有要上门去说的，不用印。"))
         return redirect("notifications:waiting")
     path = next((grant.path for grant in viewer.grants if grant.verb == "people.edit"), "")
-    home = community_of(path) or street()
+    home = find_community_of_path(path) or find_subdistrict()
     sheet = typeset.ListSheet(
         title=_("上门说一声"),
         community=home.name if home else _("睦邻"),
-        phone=find_duty_phone(home),
+        phone=get_duty_phone(home),
         day=today,
         columns=[
             typeset.Column(_("门牌"), 3),
@@ -150,71 +154,75 @@ def waiting_pdf(request: Request) -> HttpResponse:
         rows=[
             (line.contact.door, line.contact.name, words, "□")
             for line in lines
-            for words in textwrap.wrap("".join(text.text for text in line.texts), IN_A_CELL)
+            for words in textwrap.wrap("".join(text.text for text in line.texts), MAX_CELL_LENGTH)
         ],
         intro=[_("家里没有电话的邻居，路过时敲敲门说一声。回来在电脑上勾掉。")],
         row_mm=12,
-        english=in_english(),
+        english=is_english_active(),
     )
     discloses = Disclosure([line.contact.subject for line in lines], "door", gettext_noop("上门说一声"))
-    return as_pdf("list", sheet, file="doors", place_path=path, discloses=discloses)
+    return render_pdf_response("list", sheet, file="doors", place_path=path, discloses=discloses)
 
 
-def _read_way_back(request: Request) -> str:
+def _get_return_url(request: Request) -> str:
     """Return the URL of the filtered list from which a button was pressed."""
     url, back, way = reverse("notifications:waiting"), request.POST.get("back", ""), request.POST.get("way", "")
     if back.startswith(f"{url}?") and url_has_allowed_host_and_scheme(back, None):
         return back
-    return f"{url}?way={way}" if way in actions.LISTED else url
+    return f"{url}?way={way}" if way in actions.MANUAL_CHANNELS else url
 
 
-@page(verb="people.edit", get=False, post=True)
-def told(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb="people.edit", get=False, post=True)
+def record_contact_outcome(request: Request, number: str) -> HttpResponse:
     """Record that a resident was notified, or that nobody answered."""
     reached = (request.POST.get("outcome") or request.GET.get("outcome")) == "told"
     said = request.POST.get("said") or request.GET.get("said", "")
-    actions.told(numbers=[number], reached=reached, said=said, by=request.viewer, now=timezone.now())
-    if reached and said and queries.has_more(request.viewer, number):
+    actions.record_contact_attempt(numbers=[number], reached=reached, said=said, by=request.viewer, now=timezone.now())
+    if reached and said and queries.has_pending_messages(request.viewer, number):
         messages.warning(request, _("已记为已通知。这中间又有了变动，请把新的消息也告诉本人。"))
     else:
         messages.success(request, _("已记为已通知。") if reached else _("已记为未联系上，下次再试。"))
-    return redirect(_read_way_back(request))
+    return redirect(_get_return_url(request))
 
 
-@page(verb="people.edit", get=False, post=True)
-def phone(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb="people.edit", get=False, post=True)
+def reveal_recipient_phone(request: Request, number: str) -> HttpResponse:
     """Show a recipient's telephone number with the message to pass on, and log the access."""
     viewer, hers = request.viewer, {"first": number}
-    row = queries.waiting(viewer, Way.CALL).filter(**hers).first()
-    line = next(iter(queries.lines([row] if row else [], viewer, timezone.now())), None)
+    row = queries.list_waiting_recipients(viewer, Channel.CALL).filter(**hers).first()
+    line = next(iter(queries.build_recipient_rows([row] if row else [], viewer, timezone.now())), None)
     if line is None:
         raise Http404
-    with look(subjects=[line.contact.subject], field="phone", purpose=line.shown_number, by=viewer, now=timezone.now()):
+    with log_access(
+        subjects=[line.contact.subject], field="phone", purpose=line.shown_number, by=viewer, now=timezone.now()
+    ):
         digits = line.contact.phone
-    context = {"line": line, "digits": digits, "back": _read_way_back(request)}
+    context = {"line": line, "digits": digits, "back": _get_return_url(request)}
     response = render(request, "notifications/phone.html", context)
     # The page shows a telephone number and each view of it is logged, so it must not be cached.
     response["Cache-Control"] = "no-store"
     return response
 
 
-@page(verb="people.edit", post=True)
-def hers(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb="people.edit", post=True)
+def edit_resident_contact_preference(request: Request, uuid: UUID) -> HttpResponse:
     """Show and handle the staff form for how a resident wants to be notified."""
-    person = get_person(request.viewer, uuid, "people.edit", guests=True)
-    initial, context = read_wish(request, person)
+    person = get_person_or_404(request.viewer, uuid, "people.edit", guests=True)
+    initial, context = build_preference_form_context(request, person)
 
     def build_form(*data: Any) -> forms.Form:
-        form = WishForm(*data, initial=initial)
+        form = NotificationPreferenceForm(*data, initial=initial)
         form.fields["way"].label = _("通知方式")
         return form
 
     action = Action(
         _("设置通知方式"),
-        lambda form: actions.wish(person=person, by=request.viewer, now=timezone.now(), **form.cleaned_data),
+        lambda form: actions.set_notification_preference(
+            person=person, by=request.viewer, now=timezone.now(), **form.cleaned_data
+        ),
         build_form,
         note=_("请按本人的意思选。晚上九点到早上八点不发通知。"),
         button=_("保存"),
         fields="notifications/wish_fields.html",
     )
-    return serve_action(request, build_subject(person, **context), action)
+    return serve_action(request, build_person_page_subject(person, **context), action)

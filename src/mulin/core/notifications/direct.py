@@ -9,7 +9,7 @@ from collections.abc import Iterable
 
 from mulin.core.groups.models import Group
 from mulin.core.notifications import bare_names
-from mulin.core.notifications.actions import Draft
+from mulin.core.notifications.actions import Addressee
 from mulin.core.notifications.contacts import Contact
 from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
@@ -19,21 +19,21 @@ PERSON, UNIT = "p", "u"  # register numbers are upper case
 DIGITS = 23
 
 
-def to_person(person: Person) -> Draft:
+def build_person_addressee(person: Person) -> Addressee:
     """Return a resident as a notification addressee, handled by the workers of the resident's home place."""
-    return Draft(PERSON + person.uuid.hex[:DIGITS], person, person.place_path)
+    return Addressee(PERSON + person.uuid.hex[:DIGITS], person, person.place_path)
 
 
-def to_unit(unit: Group, place_path: str) -> Draft:
+def build_unit_addressee(unit: Group, place_path: str) -> Addressee:
     """Return a unit as a notification addressee, to be called by the workers of the given place."""
-    return Draft(_unit_number(unit), None, place_path, phone=True)
+    return Addressee(_format_unit_number(unit), None, place_path, phone=True)
 
 
-def _unit_number(unit: Group) -> str:
+def _format_unit_number(unit: Group) -> str:
     return UNIT + unit.uuid.hex[:DIGITS]
 
 
-def contacts(numbers: Iterable[str]) -> dict[str, Contact]:
+def resolve_direct_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
     """Return the contact details of the people, units and bare names behind uuid-derived numbers."""
     wanted = set(numbers)
     people = {number for number in wanted if number.startswith(PERSON)}
@@ -46,6 +46,6 @@ def contacts(numbers: Iterable[str]) -> dict[str, Contact]:
     }
     found |= bare_names.find_contacts(wanted)
     for unit in Group.objects.select_related("place") if any(one.startswith(UNIT) for one in wanted) else ():
-        if (number := _unit_number(unit)) in wanted:
+        if (number := _format_unit_number(unit)) in wanted:
             found[number] = Contact(unit.title, unit.place.title, unit.phone, unit.uuid)
     return found

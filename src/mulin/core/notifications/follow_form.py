@@ -12,14 +12,14 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.access.person_lookup import named
+from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.notifications import following
 from mulin.core.notifications.models import Follow
 from mulin.core.pages import Request
 from mulin.core.people.models import Person
 from mulin.core.records.models import Thread
-from mulin.core.refusals import need
-from mulin.core.submit import submit
+from mulin.core.refusals import require
+from mulin.core.submit import refusal_as_form_error
 
 
 class FollowForm(forms.Form):
@@ -37,7 +37,7 @@ class FollowForm(forms.Form):
 
 
 @dataclass(frozen=True)
-class Offer:
+class FollowButtonState:
     """The context of `notifications/follow.html`; `done` is true after a successful submission."""
 
     form: FollowForm
@@ -47,7 +47,7 @@ class Offer:
     done: bool = False
 
 
-def offer(request: Request, thread: Thread, *, going_on: bool) -> Offer:
+def handle_follow_form(request: Request, thread: Thread, *, going_on: bool) -> FollowButtonState:
     """Process a submitted follow form and return the button's state; following requires `going_on`.
 
     The page of a finished thread is already query-heavy, so it offers to unfollow only with `?followed`, to
@@ -59,17 +59,22 @@ def offer(request: Request, thread: Thread, *, going_on: bool) -> Offer:
         raise Http404
     form = FollowForm(request.POST if sent else None, worker=worker)
     if form.is_valid():
-        with submit(form):
-            person = named(form, "who", viewer) if worker else Person.objects.get(uuid=viewer.person)
+        with refusal_as_form_error(form):
+            person = resolve_person_field(form, "who", viewer) if worker else Person.objects.get(uuid=viewer.person)
             if form.cleaned_data["do"] == "unfollow":
-                following.unfollow(thread=thread, person=person, by=viewer)
+                following.unfollow_thread(thread=thread, person=person, by=viewer)
                 messages.success(request, _("记下了，这件事不再告诉%(name)s。") % {"name": person.name})
             else:
-                need(going_on, _("这个会已经开始或者不开了。") if meeting else _("这件事已经了结了。"))
-                following.follow(thread=thread, person=person, comes=meeting, by=viewer, now=timezone.now())
+                require(going_on, _("这个会已经开始或者不开了。") if meeting else _("这件事已经了结了。"))
+                following.follow_thread(thread=thread, person=person, comes=meeting, by=viewer, now=timezone.now())
                 said = _("记下了：%(name)s要来。改期会通知。") if meeting else _("记下了，有进展就告诉%(name)s。")
                 messages.success(request, said % {"name": person.name})
-            return Offer(form, meeting, going_on, done=True)
+            return FollowButtonState(form, meeting, going_on, done=True)
     if worker or not viewer.person or not (going_on or "followed" in request.GET):
-        return Offer(form, meeting, going_on)
-    return Offer(form, meeting, going_on, following.of([thread.number]).filter(person__uuid=viewer.person).first())
+        return FollowButtonState(form, meeting, going_on)
+    return FollowButtonState(
+        form,
+        meeting,
+        going_on,
+        following.list_thread_follows([thread.number]).filter(person__uuid=viewer.person).first(),
+    )

@@ -14,48 +14,52 @@ from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.notifications.models import HERE, Follow
+from mulin.core.notifications.models import RECIPIENT_NOT_DEPARTED, Follow
 from mulin.core.people.models import Person
 from mulin.core.records.models import Thread
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 _FOLLOWERS = Follow.objects.values_list("person_id", flat=True)
 
 
-def _need(by: Viewer, person: Person) -> None:
+def _require_self_or_worker(by: Viewer, person: Person) -> None:
     if str(person.uuid) != by.person and not by.can("people.edit", person.place_path):
         raise Http404
 
 
-def follow(*, thread: Thread, person: Person, by: Viewer, now: datetime, comes: bool = False) -> None:
+def follow_thread(*, thread: Thread, person: Person, by: Viewer, now: datetime, comes: bool = False) -> None:
     """Subscribe a resident to a public thread's notifications; a worker may do so on the resident's behalf."""
-    _need(by, person)
+    _require_self_or_worker(by, person)
     if not thread.public:
         raise Http404
-    need(person.left_on is None, _("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
+    require(person.left_on is None, _("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
     said = {"comes": comes, "at": now, "recorded_by": by.ref}
     Follow.objects.update_or_create(thread=thread, person=person, defaults=said)
 
 
-def unfollow(*, thread: Thread, person: Person, by: Viewer) -> None:
+def unfollow_thread(*, thread: Thread, person: Person, by: Viewer) -> None:
     """Stop notifying a resident about a thread."""
-    _need(by, person)
-    of([thread.number]).filter(person=person).delete()
+    _require_self_or_worker(by, person)
+    list_thread_follows([thread.number]).filter(person=person).delete()
 
 
-def of(numbers: Collection[str], *, gone_too: bool = False) -> QuerySet[Follow]:
+def list_thread_follows(numbers: Collection[str], *, gone_too: bool = False) -> QuerySet[Follow]:
     """List the follows of these threads and of threads merged into them; `gone_too` includes departed people."""
     about = Q(thread__number__in=numbers) | Q(thread__continues_in__in=numbers)
-    return Follow.objects.filter(Q() if gone_too else HERE, about).select_related("person", "thread").order_by("pk")
+    return (
+        Follow.objects.filter(Q() if gone_too else RECIPIENT_NOT_DEPARTED, about)
+        .select_related("person", "thread")
+        .order_by("pk")
+    )
 
 
-def people(number: str) -> list[Person]:
+def list_thread_followers(number: str) -> list[Person]:
     """List the residents who follow one thread; their ids are queried first, as most threads have none."""
     keys = list(_FOLLOWERS.filter(Q(thread__number=number) | Q(thread__continues_in=number)))
     return list(Person.objects.filter(pk__in=keys, left_on=None).order_by("pk")) if keys else []
 
 
-def hers(viewer: Viewer) -> QuerySet[Follow]:
+def list_viewer_follows(viewer: Viewer) -> QuerySet[Follow]:
     """List the threads that the viewer follows, most recently changed first."""
-    rows = gate.visible(Follow.objects.filter(person__uuid=viewer.person, thread__public=True), viewer, "list")
+    rows = gate.filter_visible(Follow.objects.filter(person__uuid=viewer.person, thread__public=True), viewer, "list")
     return rows.select_related("thread").order_by("-thread__changed_at", "-pk")

@@ -7,11 +7,11 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.notifications.models import Pace, Way
-from mulin.core.notifications.ports import linker, open_ways, port
+from mulin.core.notifications.models import Channel, Pace
+from mulin.core.notifications.ports import find_channel_backend, find_wechat_oauth_backend, list_available_channels
 
 
-class WishForm(forms.Form):
+class NotificationPreferenceForm(forms.Form):
     """Form for a resident's notification channel, address and frequency."""
 
     way = forms.ChoiceField(label=_("有了进展怎么告诉您"), widget=forms.RadioSelect)
@@ -22,8 +22,8 @@ class WishForm(forms.Form):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["way"].choices = open_ways()  # type: ignore[attr-defined]
-        if linker():
+        self.fields["way"].choices = list_available_channels()  # type: ignore[attr-defined]
+        if find_wechat_oauth_backend():
             self.fields["address"].label, self.fields["address"].help_text = _("邮箱"), _("选了邮件才要写")
-            if port(Way.EMAIL) is None:
+            if find_channel_backend(Channel.EMAIL) is None:
                 self.fields["address"].widget = forms.HiddenInput()

@@ -9,48 +9,50 @@ from django.db import transaction
 from django.db.models import QuerySet
 
 from mulin.core.notifications import kinds
-from mulin.core.notifications.models import HEARD, Notification
+from mulin.core.notifications.models import DELIVERED_OUTCOMES, Notification
 from mulin.core.people.models import Person
 
 
-def heard(about: Iterable[str], *, kind: str = "") -> QuerySet[Notification]:
+def list_delivered_notifications(about: Iterable[str], *, kind: str = "") -> QuerySet[Notification]:
     """Return the delivered notifications about these references, oldest first; `done_at` is the time."""
-    rows = Notification.objects.filter(about__in=list(about), outcome__in=HEARD)
+    rows = Notification.objects.filter(about__in=list(about), outcome__in=DELIVERED_OUTCOMES)
     return (rows.filter(kind=kind) if kind else rows).order_by("done_at", "pk")
 
 
-def find_told_at(about: str, person: Person, *, kind: str = "", since: datetime | None = None) -> datetime | None:
+def find_first_delivery_time(
+    about: str, person: Person, *, kind: str = "", since: datetime | None = None
+) -> datetime | None:
     """Return when a person first received a message about a reference, among those created `since`, or None."""
-    rows = heard([about], kind=kind).filter(person=person)
+    rows = list_delivered_notifications([about], kind=kind).filter(person=person)
     return (rows.filter(at__gte=since) if since else rows).values_list("done_at", flat=True).first()
 
 
-def record_heard(rows: Sequence[Notification], *, outcome: str, by_ref: str, now: datetime) -> None:
+def mark_notifications_delivered(rows: Sequence[Notification], *, outcome: str, by_ref: str, now: datetime) -> None:
     """Mark notifications as delivered with their current text and call their apps' hooks, once per row."""
     with transaction.atomic():
-        unheard = Notification.objects.filter(pk__in=[row.pk for row in rows]).exclude(outcome__in=HEARD)
+        unheard = Notification.objects.filter(pk__in=[row.pk for row in rows]).exclude(outcome__in=DELIVERED_OUTCOMES)
         keys = dict(unheard.order_by("pk").select_for_update().values_list("pk", "outcome"))
         rows = [row for row in rows if row.pk in keys]
         for row in rows:
             row.done_at, row.done_by, row.outcome = now, by_ref, outcome
         Notification.objects.filter(pk__in=list(keys)).update(done_at=now, done_by=by_ref, outcome=outcome)
-        reworded = [row for row in rows if kinds.get_kind(row.kind).reword]
+        reworded = [row for row in rows if kinds.get_notification_kind(row.kind).reword]
         Notification.objects.bulk_update(reworded, ["text", "short"], batch_size=200)
         for row in rows:
-            kind = kinds.get_kind(row.kind)
+            kind = kinds.get_notification_kind(row.kind)
             # A row that already had an outcome had lapsed while it was being passed on.
             if hook := kind.on_told_late if keys[row.pk] else kind.on_told:
                 hook(row, now)
 
 
-def record_said(rows: QuerySet[Notification], *, outcome: str, by_ref: str, now: datetime) -> None:
+def mark_pending_as_delivered(rows: QuerySet[Notification], *, outcome: str, by_ref: str, now: datetime) -> None:
     """Reword pending notifications as of now and mark them as delivered; stale ones lapse instead."""
     waiting = list(rows.filter(done_at=None).order_by("pk"))
     if not waiting:
         return
-    current = kinds.reword(waiting, now)
-    drop_stale(waiting, current, now)
-    record_heard(current, outcome=outcome, by_ref=by_ref, now=now)
+    current = kinds.refresh_notification_wording(waiting, now)
+    lapse_outdated_rows(waiting, current, now)
+    mark_notifications_delivered(current, outcome=outcome, by_ref=by_ref, now=now)
 
 
 def lapse_waiting(rows: QuerySet[Notification], now: datetime) -> int:
@@ -58,7 +60,7 @@ def lapse_waiting(rows: QuerySet[Notification], now: datetime) -> int:
     return rows.filter(done_at=None).update(done_at=now, outcome=Notification.Outcome.LAPSED)
 
 
-def drop_stale(rows: Sequence[Notification], current: Sequence[Notification], now: datetime) -> int:
+def lapse_outdated_rows(rows: Sequence[Notification], current: Sequence[Notification], now: datetime) -> int:
     """Mark as lapsed the pending notifications that are not among `current`; return their number."""
     stale = {row.pk for row in rows} - {row.pk for row in current}
     return lapse_waiting(Notification.objects.filter(pk__in=stale), now) if stale else 0

@@ -7,20 +7,20 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from mulin.core.notifications.models import Notification
-from mulin.core.notifications.short_forms import Short
+from mulin.core.notifications.short_forms import ShortMessage
 from mulin.core.registry import Registry
 
 
 @dataclass(frozen=True)
-class Wording:
+class MessageWording:
     """A notification's full text and optional short form."""
 
     text: str
-    short: Short | None = None
+    short: ShortMessage | None = None
 
 
 @dataclass(frozen=True)
-class Kind:
+class NotificationKind:
     """An app's hooks for the notifications that carry this `name`.
 
     `reword(rows, now)` returns, by primary key, each row's wording as of now, or None if it is stale; a row
@@ -32,42 +32,42 @@ class Kind:
     """
 
     name: str
-    reword: Callable[[Sequence[Notification], datetime], Mapping[int, Wording | None]] | None = None
+    reword: Callable[[Sequence[Notification], datetime], Mapping[int, MessageWording | None]] | None = None
     on_told: Callable[[Notification, datetime], None] | None = None
     on_told_late: Callable[[Notification, datetime], None] | None = None
     at_once: bool = False
 
 
-_kinds: Registry[str, Kind] = Registry()
+_kinds: Registry[str, NotificationKind] = Registry()
 
 
-def register(kind: Kind) -> None:
+def register(kind: NotificationKind) -> None:
     """Register a notification kind, in `AppConfig.ready`."""
     _kinds.add(kind.name, kind)
 
 
-def get_kind(name: str) -> Kind:
+def get_notification_kind(name: str) -> NotificationKind:
     """Return the notification kind with this name, or one without hooks if none is registered."""
-    return _kinds.get(name) or Kind(name)
+    return _kinds.get(name) or NotificationKind(name)
 
 
-def list_awaited() -> list[str]:
+def list_awaited_kinds() -> list[str]:
     """Return the names of the notification kinds whose app waits for their delivery."""
     return [kind.name for kind in _kinds.values() if kind.on_told]
 
 
-def list_reworded() -> list[str]:
+def list_reworded_kinds() -> list[str]:
     """Return the names of the notification kinds that are worded at delivery."""
     return [kind.name for kind in _kinds.values() if kind.reword]
 
 
-def reword(rows: Iterable[Notification], now: datetime) -> list[Notification]:
+def refresh_notification_wording(rows: Iterable[Notification], now: datetime) -> list[Notification]:
     """Update each pending notification's text as of now, without saving; return those that are not stale."""
     rows = list(rows)
     waiting = [row for row in rows if row.done_at is None]
     stale = {row.pk for row in waiting if row.stale_at and row.stale_at <= now}
     for name in sorted({row.kind for row in waiting}):
-        if (compose := get_kind(name).reword) is None:
+        if (compose := get_notification_kind(name).reword) is None:
             continue
         own = {row.pk: row for row in waiting if row.kind == name and row.pk not in stale}
         for key, wording in compose(list(own.values()), now).items() if own else ():

@@ -7,7 +7,7 @@ from datetime import datetime
 
 from mulin.core.notifications import hearing, personal
 from mulin.core.people import life_events
-from mulin.core.people.life_events import Merged, rests
+from mulin.core.people.life_events import OnMerge, build_dormant_link
 from mulin.core.people.models import Person
 
 
@@ -16,20 +16,24 @@ class Messenger:
 
     def tell(self, people: Sequence[Person], about: str, text: str, now: datetime) -> None:
         """Queue the same text for each of the given people."""
-        personal.tell([personal.Note(person, about, text) for person in people], now=now)
+        personal.queue_personal_notes([personal.PersonalNote(person, about, text) for person in people], now=now)
 
     def withdraw(self, about: str, now: datetime) -> list[Person]:
         """Cancel the pending messages about a reference; return the people who already received one."""
-        personal.withdraw([about], now=now)
-        return list(Person.with_guests.filter(pk__in=hearing.heard([about]).values("person")).order_by("pk"))
+        personal.withdraw_pending_notes([about], now=now)
+        return list(
+            Person.with_guests.filter(pk__in=hearing.list_delivered_notifications([about]).values("person")).order_by(
+                "pk"
+            )
+        )
 
 
 life_events.register_messenger("notifications", Messenger())
-life_events.declare(
+life_events.register_person_links(
     "notifications",
-    rests("notifications.Wish.person", "nothing is sent to her", Merged.ONE),
-    rests(
+    build_dormant_link("notifications.Wish.person", "nothing is sent to her", OnMerge.ONE),
+    build_dormant_link(
         "notifications.Notification.person", "what waits is neither sent nor listed, and waits again after a mistake"
     ),
-    rests("notifications.Follow.person", "followers who are gone are not told", Merged.ONE),
+    build_dormant_link("notifications.Follow.person", "followers who are gone are not told", OnMerge.ONE),
 )

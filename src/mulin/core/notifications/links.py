@@ -8,13 +8,13 @@ from django.conf import settings
 from django.core import signing
 from django.urls import reverse
 
-from mulin.core.notifications.models import HERE, Notification
+from mulin.core.notifications.models import RECIPIENT_NOT_DEPARTED, Notification
 
 SALT = "notifications.message"
-VALID = timedelta(days=30)
+LINK_LIFETIME = timedelta(days=30)
 
 
-def build_path(row: Notification) -> str:
+def build_message_path(row: Notification) -> str:
     """Return the signed path of a notification's page, or "" if its recipient is not registered."""
     if row.person is None:
         return ""
@@ -22,15 +22,19 @@ def build_path(row: Notification) -> str:
     return reverse("notifications:message", query={"t": token})
 
 
-def build_link(row: Notification) -> str:
+def build_message_url(row: Notification) -> str:
     """Return the absolute signed URL of a notification's page, or ""."""
-    return f"{settings.MULIN_ORIGIN}{path}" if (path := build_path(row)) else ""
+    return f"{settings.MULIN_ORIGIN}{path}" if (path := build_message_path(row)) else ""
 
 
-def find_message(token: str) -> Notification | None:
+def find_message_by_token(token: str) -> Notification | None:
     """Return the notification of a valid link token, unless it has been reassigned to another person."""
     try:
-        row, person = signing.loads(token, salt=SALT, max_age=VALID)
+        row, person = signing.loads(token, salt=SALT, max_age=LINK_LIFETIME)
     except signing.BadSignature:
         return None
-    return Notification.objects.filter(HERE, uuid=row, person__uuid=person).select_related("person").first()
+    return (
+        Notification.objects.filter(RECIPIENT_NOT_DEPARTED, uuid=row, person__uuid=person)
+        .select_related("person")
+        .first()
+    )

@@ -2,13 +2,13 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 
 register(
-    Entry(
+    MenuEntry(
         "notifications:waiting",
         pgettext_lazy("menu", "通知居民"),
-        Group.WORKBENCH,
+        MenuGroup.WORKBENCH,
         50,
         verbs=("people.edit",),
         tasks=("notifications.",),

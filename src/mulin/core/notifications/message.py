@@ -10,8 +10,8 @@ from datetime import datetime
 
 from mulin.core.notifications import links
 from mulin.core.notifications.models import Notification
-from mulin.core.notifications.short_forms import Form, Short
-from mulin.core.places.queries import community_of, find_duty_phone, street
+from mulin.core.notifications.short_forms import ShortMessage, TemplateKind
+from mulin.core.places.queries import find_community_of_path, find_subdistrict, get_duty_phone
 from mulin.core.records.days import ZONE
 
 CONTENT = ("title", "news", "note", "event", "when", "was", "place")
@@ -41,24 +41,24 @@ class Message:
     key: str
     variables: Mapping[str, str]
     retry: bool = False
-    form: str = Form.NEWS
+    form: str = TemplateKind.NEWS
     link: str = ""
     whole: bool = True
     own_number: bool = False
 
 
-def _minute(at: datetime) -> str:
+def _format_to_minute(at: datetime) -> str:
     return f"{at.astimezone(ZONE):%Y-%m-%d %H:%M}"
 
 
-def of_text(to: str, text: str, key: str, now: datetime, short: Short | None = None) -> Message:
+def build_text_message(to: str, text: str, key: str, now: datetime, short: ShortMessage | None = None) -> Message:
     """Build a message from free text, such as an alarm, without using the database, which may be what failed."""
-    fields = (short or Short(text, Form.ALARM)).stored()
-    variables = {name: fields.get(name, "") for name in VARIABLES} | {"count": "1", "time": _minute(now)}
+    fields = (short or ShortMessage(text, TemplateKind.ALARM)).stored()
+    variables = {name: fields.get(name, "") for name in VARIABLES} | {"count": "1", "time": _format_to_minute(now)}
     return Message(to, text, key, variables, form=fields["form"])
 
 
-def _read_short(row: Notification) -> dict[str, str]:
+def _read_short_form(row: Notification) -> dict[str, str]:
     """Return a notification's short form, or derive a title and news from its plain text."""
     if row.short:
         return dict(row.short)
@@ -66,9 +66,9 @@ def _read_short(row: Notification) -> dict[str, str]:
     return {"title": titled[1], "news": titled[2]} if titled else {"news": row.text}
 
 
-def _join_shorts(rows: Sequence[Notification]) -> dict[str, str]:
+def _merge_short_forms(rows: Sequence[Notification]) -> dict[str, str]:
     """Merge the short forms of several notifications into one that omits nothing."""
-    shorts = [_read_short(row) for row in rows]
+    shorts = [_read_short_form(row) for row in rows]
     if len(shorts) == 1:
         return shorts[0]
     title, parts = shorts[-1].get("title", ""), []
@@ -78,16 +78,16 @@ def _join_shorts(rows: Sequence[Notification]) -> dict[str, str]:
     return {"title": title, "news": "".join(f"{part.removesuffix('。')}。" for part in parts if part)}
 
 
-def compose(rows: Sequence[Notification], to: str) -> Message:
+def compose_gateway_message(rows: Sequence[Notification], to: str) -> Message:
     """Compose one gateway message from several notifications; `news` and `note` cover them all."""
     latest = rows[-1]
-    home, short = community_of(latest.place_path) or street(), _join_shorts(rows)
+    home, short = find_community_of_path(latest.place_path) or find_subdistrict(), _merge_short_forms(rows)
     variables = {name: short.get(name, "") for name in CONTENT} | {
         "community": home.name if home else "",
-        "phone": find_duty_phone(home),
+        "phone": get_duty_phone(home),
         "count": str(len(rows)),
         "number": latest.about,
-        "time": _minute(latest.at),
+        "time": _format_to_minute(latest.at),
     }
     text = "\n".join(f"{row.text}（{row.about}）" if row.about else row.text for row in rows)
     # of exactly these rows: a gateway that saw the key may drop the text, and a new line must not go with it
@@ -98,13 +98,13 @@ def compose(rows: Sequence[Notification], to: str) -> Message:
         key,
         variables,
         retry=latest.tries > 1,
-        form=short.get("form", Form.NEWS),
-        link=links.build_link(latest),
+        form=short.get("form", TemplateKind.NEWS),
+        link=links.build_message_url(latest),
         own_number=all(row.about == row.number for row in rows),
     )
 
 
-def conceal(message: Message) -> Message:
+def conceal_message_content(message: Message) -> Message:
     """Return a message stripped of its content and link, saying only that the community will call."""
     variables = {**message.variables, **dict.fromkeys((*CONTENT, "number"), ""), "news": WILL_CALL}
-    return replace(message, text=f"{WILL_CALL}。", variables=variables, form=Form.NEWS, link="", whole=False)
+    return replace(message, text=f"{WILL_CALL}。", variables=variables, form=TemplateKind.NEWS, link="", whole=False)

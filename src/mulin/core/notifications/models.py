@@ -8,12 +8,14 @@ from datetime import datetime
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-HERE = models.Q(person__left_on=None)  # who died or moved away is told nothing, until that is taken back
+RECIPIENT_NOT_DEPARTED = models.Q(
+    person__left_on=None
+)  # who died or moved away is told nothing, until that is taken back
 BY_NAME = "n"  # begins the number of somebody who is known only by name; register numbers are upper case
-DATED = "dates."  # begins the kind of every message of `appointments`
+DATE_KIND_PREFIX = "dates."  # begins the kind of every message of `appointments`
 
 
-class Way(models.TextChoices):
+class Channel(models.TextChoices):
     """The channels through which a resident can be notified."""
 
     CALL = "call", _("打电话说一声")
@@ -36,7 +38,7 @@ class Wish(models.Model):
     """A resident's notification preference: channel, address and frequency."""
 
     person = models.OneToOneField("people.Person", on_delete=models.CASCADE, related_name="told_by")
-    way = models.CharField(max_length=10, choices=Way.choices)
+    way = models.CharField(max_length=10, choices=Channel.choices)
     address = models.CharField(max_length=120, blank=True)
     pace = models.CharField(max_length=10, choices=Pace.choices, default=Pace.ONCE)
     set_at = models.DateTimeField()
@@ -73,7 +75,7 @@ class Notification(models.Model):
     stale_at = models.DateTimeField(null=True)
     announced_at = models.DateTimeField(null=True)
     at = models.DateTimeField()
-    way = models.CharField(max_length=10, choices=Way.choices)
+    way = models.CharField(max_length=10, choices=Channel.choices)
     ready_at = models.DateTimeField()
     tries = models.PositiveSmallIntegerField(default=0)
     done_at = models.DateTimeField(null=True)
@@ -95,7 +97,7 @@ class Notification(models.Model):
         return datetime.fromisoformat(self.dates["first"]) if self.dates else self.stale_at
 
 
-HEARD = (Notification.Outcome.TOLD, Notification.Outcome.SENT, Notification.Outcome.READ)
+DELIVERED_OUTCOMES = (Notification.Outcome.TOLD, Notification.Outcome.SENT, Notification.Outcome.READ)
 
 
 class Follow(models.Model):

@@ -7,17 +7,17 @@ from typing import TYPE_CHECKING, Protocol, runtime_checkable
 from django.http import Http404
 
 from mulin.core.notifications import ports
-from mulin.core.notifications.models import Way
+from mulin.core.notifications.models import Channel
 
 if TYPE_CHECKING:
-    from mulin.core.notifications.wechat_messages import Envelope
+    from mulin.core.notifications.wechat_messages import WeChatEnvelope
 
 
 @runtime_checkable
 class TwoWayAccount(Protocol):
     """A WeChat gateway that also receives messages."""
 
-    envelope: Envelope | None
+    envelope: WeChatEnvelope | None
 
     def authorize_url(self, back: str, state: str = "") -> str:
         """Return the OAuth URL that redirects the visitor to `back` with a `code` and the `state`."""
@@ -29,15 +29,15 @@ class TwoWayAccount(Protocol):
         """Download a message's file, or raise OSError; `UndeliverableError` if retrying is useless."""
 
 
-def find_account() -> TwoWayAccount | None:
+def find_official_account() -> TwoWayAccount | None:
     """Return the WeChat official account, or None if the settings do not enable receiving."""
-    found = ports.port(Way.WECHAT)
+    found = ports.find_channel_backend(Channel.WECHAT)
     return found if isinstance(found, TwoWayAccount) and found.envelope else None
 
 
-def get_account_or_404() -> TwoWayAccount:
+def get_official_account_or_404() -> TwoWayAccount:
     """Return the WeChat official account; raise 404 if it is not enabled."""
-    account = find_account()
+    account = find_official_account()
     if account is None:
         raise Http404
     return account

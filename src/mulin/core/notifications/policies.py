@@ -20,12 +20,12 @@ def register_withheld_notifications(app: str, condition: Callable[[Viewer], Q]) 
     _withheld.add(app, condition)
 
 
-def worked_by(viewer: Viewer) -> Q:
+def build_worker_scope_filter(viewer: Viewer) -> Q:
     """Return a filter for the notifications that the viewer delivers as a worker."""
-    return Q(viewer.build_scope_filter("people.edit"), not_withheld(viewer))
+    return Q(viewer.build_scope_filter("people.edit"), build_not_withheld_filter(viewer))
 
 
-def not_withheld(viewer: Viewer) -> Q:
+def build_not_withheld_filter(viewer: Viewer) -> Q:
     """Return a filter that excludes the notifications which an app hides from this staff member."""
     return Q(*(~condition(viewer) for condition in _withheld.values() if viewer.grants))
 
@@ -35,7 +35,7 @@ class NotificationPolicy:
 
     def visible(self, rows: QuerySet[Notification], viewer: Viewer, purpose: str) -> QuerySet[Notification]:  # noqa: ARG002
         own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
-        return rows.filter(own | viewer.build_scope_filter("people.edit")).filter(not_withheld(viewer))
+        return rows.filter(own | viewer.build_scope_filter("people.edit")).filter(build_not_withheld_filter(viewer))
 
     def may(self, viewer: Viewer, verb: str, row: Notification) -> bool:
         """Allow reading any visible notification, and other actions only to the workers of its place."""
@@ -43,7 +43,7 @@ class NotificationPolicy:
         return allowed and self.visible(Notification.objects.filter(pk=row.pk), viewer, "read").exists()
 
 
-class WishPolicy:
+class NotificationPreferencePolicy:
     """Policy for preferences and follows: open to the resident and to the workers of the resident's place."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
@@ -55,7 +55,7 @@ class WishPolicy:
         return str(row.person.uuid) == viewer.person or viewer.can("people.edit", row.person.place_path)
 
 
-def register() -> None:
+def register_policies() -> None:
     gate.register(Notification, NotificationPolicy())
-    gate.register(Wish, WishPolicy())
-    gate.register(Follow, WishPolicy())
+    gate.register(Wish, NotificationPreferencePolicy())
+    gate.register(Follow, NotificationPreferencePolicy())

@@ -18,15 +18,15 @@ from typing import Protocol, runtime_checkable
 from django.conf import settings
 
 from mulin.core.notifications.message import Message
-from mulin.core.notifications.models import Way
+from mulin.core.notifications.models import Channel
 
 log = logging.getLogger(__name__)
 
-PORTS = {Way.SMS: "MULIN_SMS", Way.EMAIL: "MULIN_EMAIL", Way.WECHAT: "MULIN_WECHAT"}
+GATEWAY_SETTINGS = {Channel.SMS: "MULIN_SMS", Channel.EMAIL: "MULIN_EMAIL", Channel.WECHAT: "MULIN_WECHAT"}
 BUILT_IN: dict[tuple[str, str], str] = {
-    (Way.SMS, "aliyun"): "mulin.core.notifications.gateways.aliyun:AliyunSms",
-    (Way.WECHAT, "official"): "mulin.core.notifications.gateways.wechat:OfficialAccount",
-    (Way.EMAIL, "smtp"): "mulin.core.notifications.gateways.smtp:SmtpMail",
+    (Channel.SMS, "aliyun"): "mulin.core.notifications.gateways.aliyun:AliyunSms",
+    (Channel.WECHAT, "official"): "mulin.core.notifications.gateways.wechat:OfficialAccount",
+    (Channel.EMAIL, "smtp"): "mulin.core.notifications.gateways.smtp:SmtpMail",
 }
 OPENID = re.compile(r"[A-Za-z0-9_-]{28,}")  # a WeChat ID (微信号) has at most 20 characters
 
@@ -35,7 +35,7 @@ class SettingError(ValueError):
     """A missing or wrong gateway setting; the arguments say what to do, in Chinese and in English."""
 
 
-class Port(Protocol):
+class GatewayBackend(Protocol):
     """A back end that sends texts. The same key may come twice after a crash and must be sent once."""
 
     def send(self, *, to: str, text: str, key: str) -> None:
@@ -43,7 +43,7 @@ class Port(Protocol):
 
 
 @runtime_checkable
-class TemplatePort(Port, Protocol):
+class TemplateBackend(GatewayBackend, Protocol):
     """A gateway back end that takes the variables for an approved template."""
 
     def send_template(self, message: Message) -> None:
@@ -51,7 +51,7 @@ class TemplatePort(Port, Protocol):
 
 
 @runtime_checkable
-class FittingPort(Protocol):
+class FittingBackend(Protocol):
     """A gateway back end that knows how much its templates can carry."""
 
     def fit(self, message: Message) -> Message:
@@ -59,7 +59,7 @@ class FittingPort(Protocol):
 
 
 @runtime_checkable
-class MessagePort(Protocol):
+class MessageBackend(Protocol):
     """A free-text gateway back end that also takes the link and the community."""
 
     def send_message(self, message: Message) -> None:
@@ -67,7 +67,7 @@ class MessagePort(Protocol):
 
 
 @runtime_checkable
-class Linker(Protocol):
+class WeChatOAuthBackend(Protocol):
     """A WeChat back end that can find out a visitor's openid."""
 
     def authorize_url(self, back: str) -> str:
@@ -77,7 +77,7 @@ class Linker(Protocol):
         """Exchange an OAuth code for the user's openid, or raise OSError."""
 
 
-class FilePort:
+class FileBackend:
     """A back end that writes one JSON file per message key, so that a repeated message is stored once."""
 
     def __init__(self, way: str) -> None:
@@ -91,7 +91,7 @@ class FilePort:
         partial.replace(self.folder / f"{key}.json")
 
 
-class ConsolePort:
+class ConsoleBackend:
     """A back end that prints messages instead of sending them."""
 
     def __init__(self, way: str) -> None:
@@ -102,67 +102,71 @@ class ConsolePort:
         sys.stderr.write(f"[{self.way}] {to}: {text} ({key})\n")
 
 
-def port(way: str) -> Port | None:
+def find_channel_backend(way: str) -> GatewayBackend | None:
     """Return a channel's gateway back end; None if it is off, needs none or cannot be loaded."""
-    if way not in PORTS:
+    if way not in GATEWAY_SETTINGS:
         return None
     try:
-        return _made(way, named(way))
+        return _instantiate_backend(way, get_backend_setting(way))
     except (ImportError, AttributeError, ValueError):  # a misspelt name must not stop what somebody says or promises
-        log.exception("%s names no port", PORTS[Way(way)])
+        log.exception("%s names no port", GATEWAY_SETTINGS[Channel(way)])
         return None
 
 
-def fit(gateway: Port | None, message: Message) -> Message:
+def fit_message_to_backend(gateway: GatewayBackend | None, message: Message) -> Message:
     """Return a message as the given back end would send it."""
-    return gateway.fit(message) if isinstance(gateway, FittingPort) else message
+    return gateway.fit(message) if isinstance(gateway, FittingBackend) else message
 
 
-def hand_over(gateway: Port | None, message: Message) -> None:
+def send_through_backend(gateway: GatewayBackend | None, message: Message) -> None:
     """Send a fitted message, or raise OSError."""
     if gateway is None:
         raise OSError("no gateway is set")
-    if isinstance(gateway, TemplatePort):
+    if isinstance(gateway, TemplateBackend):
         gateway.send_template(message)
-    elif isinstance(gateway, MessagePort):
+    elif isinstance(gateway, MessageBackend):
         gateway.send_message(message)
     else:
         gateway.send(to=message.to, text=message.text, key=message.key)
 
 
-def linker() -> Linker | None:
+def find_wechat_oauth_backend() -> WeChatOAuthBackend | None:
     """Return the WeChat back end, if it addresses people by openid."""
-    found = port(Way.WECHAT)
-    return found if isinstance(found, Linker) else None
+    found = find_channel_backend(Channel.WECHAT)
+    return found if isinstance(found, WeChatOAuthBackend) else None
 
 
-def misconfigured(way: str) -> tuple[str, str] | None:
+def find_gateway_setting_error(way: str) -> tuple[str, str] | None:
     """Return how to fix a built-in gateway's settings, in Chinese and English; None if they are fine."""
     try:
-        if (way, named(way)) in BUILT_IN:
-            _made(way, named(way))
+        if (way, get_backend_setting(way)) in BUILT_IN:
+            _instantiate_backend(way, get_backend_setting(way))
     except SettingError as fault:
         return fault.args[0], fault.args[1]
     return None
 
 
-def named(way: str) -> str:
+def get_backend_setting(way: str) -> str:
     """Return the name of the back end that the settings give for a channel."""
-    return str(getattr(settings, PORTS[Way(way)], ""))
+    return str(getattr(settings, GATEWAY_SETTINGS[Channel(way)], ""))
 
 
-def _made(way: str, name: str) -> Port | None:
+def _instantiate_backend(way: str, name: str) -> GatewayBackend | None:
     if not name:
         return None
     if name == "file":
-        return FilePort(way)
+        return FileBackend(way)
     if name == "console":
-        return ConsolePort(way)
+        return ConsoleBackend(way)
     module, _colon, kind = BUILT_IN.get((way, name), name).partition(":")
-    made: Port = getattr(import_module(module), kind)(way)
+    made: GatewayBackend = getattr(import_module(module), kind)(way)
     return made
 
 
-def open_ways() -> list[tuple[str, str]]:
+def list_available_channels() -> list[tuple[str, str]]:
     """List the notification channels that this installation offers, with their labels."""
-    return [(str(way), str(way.label)) for way in Way if way not in PORTS or port(way) is not None]
+    return [
+        (str(way), str(way.label))
+        for way in Channel
+        if way not in GATEWAY_SETTINGS or find_channel_backend(way) is not None
+    ]

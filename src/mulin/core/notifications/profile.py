@@ -12,20 +12,20 @@ from django.utils.translation import gettext_lazy, pgettext_lazy
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.notifications import direct, queries
-from mulin.core.notifications.models import Notification, Way, Wish
+from mulin.core.notifications.models import Channel, Notification, Wish
 from mulin.core.people import dealings, profile
-from mulin.core.people.dealings import Dealing, Topic
+from mulin.core.people.dealings import HistoryItem, Topic
 from mulin.core.people.models import Person
 from mulin.core.workbench import Cell, Link
 from mulin.core.workbench.action_pages import Text
 
-WAYS: dict[str, Text] = {  # as staff pages say them
-    Way.CALL: gettext_lazy("电话通知"),
-    Way.VISIT: gettext_lazy("上门告知"),
-    Way.SMS: gettext_lazy("短信"),
-    Way.EMAIL: gettext_lazy("电子邮件"),
-    Way.WECHAT: gettext_lazy("微信"),
-    Way.NONE: gettext_lazy("不用通知"),
+CHANNEL_LABELS: dict[str, Text] = {  # as staff pages say them
+    Channel.CALL: gettext_lazy("电话通知"),
+    Channel.VISIT: gettext_lazy("上门告知"),
+    Channel.SMS: gettext_lazy("短信"),
+    Channel.EMAIL: gettext_lazy("电子邮件"),
+    Channel.WECHAT: gettext_lazy("微信"),
+    Channel.NONE: gettext_lazy("不用通知"),
 }
 OUTCOMES: dict[str, Text] = {
     "": gettext_lazy("待通知"),
@@ -36,24 +36,24 @@ OUTCOMES: dict[str, Text] = {
 }
 
 
-def _list_notifications(person: Person, viewer: Viewer, most: int) -> Iterator[Dealing]:
-    for row in gate.visible(queries.of_person(person), viewer, "list")[:most]:
+def _list_notifications(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+    for row in gate.filter_visible(queries.list_person_notifications(person), viewer, "list")[:most]:
         text = row.text if row.app == direct.APP else f"{row.text} {row.about}"  # only these have a reference number
-        yield Dealing(row.at, OUTCOMES[row.outcome], text, str(WAYS[row.way]))
+        yield HistoryItem(row.at, OUTCOMES[row.outcome], text, str(CHANNEL_LABELS[row.way]))
 
 
-def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.Profile:
+def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
     if not viewer.can("people.edit", person.place_path):
-        return profile.Profile()
-    wish = gate.visible(Wish.objects.filter(person=person), viewer, "read").first()
+        return profile.ProfileSection()
+    wish = gate.filter_visible(Wish.objects.filter(person=person), viewer, "read").first()
     url = reverse("notifications:hers", args=[person.uuid])
-    return profile.Profile(
-        glances=[(_("通知方式"), Cell(WAYS[wish.way] if wish else _("未设置"), href=url))],
+    return profile.ProfileSection(
+        glances=[(_("通知方式"), Cell(CHANNEL_LABELS[wish.way] if wish else _("未设置"), href=url))],
         links=[Link(_("设置通知方式"), url, "megaphone", _("服务"))],
     )
 
 
-def register() -> None:
+def register_profile_sections() -> None:
     """Add notifications to the history and the profile of a resident's record."""
     dealings.register("notifications", _list_notifications, Topic.NOTICES)
     profile.register("notifications", _build_profile)

@@ -11,19 +11,21 @@ from django.db.models.functions import Cast, Coalesce
 
 from mulin.core.gate import Viewer
 from mulin.core.notifications import direct, kinds, rules
-from mulin.core.notifications.actions import LISTED, list_shown
-from mulin.core.notifications.contacts import Contact, contacts
-from mulin.core.notifications.models import DATED, HERE, Notification, Way
-from mulin.core.notifications.policies import worked_by
+from mulin.core.notifications.actions import MANUAL_CHANNELS, encode_shown_message_ids
+from mulin.core.notifications.contacts import Contact, resolve_contacts
+from mulin.core.notifications.models import DATE_KIND_PREFIX, RECIPIENT_NOT_DEPARTED, Channel, Notification
+from mulin.core.notifications.policies import build_worker_scope_filter
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
 
 # Somebody without a telephone who is registered only with her community, or not at all.
-NOWHERE = Q(way=Way.VISIT) & (Q(person=None) | Q(person__place__kind__in=[Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE]))
+HAS_NO_ADDRESS = Q(way=Channel.VISIT) & (
+    Q(person=None) | Q(person__place__kind__in=[Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE])
+)
 
 
 @dataclass(frozen=True)
-class Line:
+class RecipientRow:
     """One recipient on the call and visit list; `number` is the first of the recipient's numbers."""
 
     number: str
@@ -42,12 +44,12 @@ class Line:
     @property
     def said(self) -> str:
         """Return the short ids of the row's messages, for `actions.told`."""
-        return list_shown(self.texts)
+        return encode_shown_message_ids(self.texts)
 
     @property
     def reach(self) -> str:
         """Return "no" if the recipient must be reached some other way, else "yes"."""
-        return "no" if self.tries >= rules.UNANSWERED or self.nowhere else "yes"
+        return "no" if self.tries >= rules.MAX_FAILED_CONTACTS or self.nowhere else "yes"
 
     @property
     def shown_number(self) -> str:
@@ -55,24 +57,28 @@ class Line:
         return next((one.number for one in self.texts if one.app != direct.APP), self.texts[0].about)
 
 
-def waiting(viewer: Viewer, way: str = "") -> QuerySet[Notification, dict[str, Any]]:
+def list_waiting_recipients(viewer: Viewer, way: str = "") -> QuerySet[Notification, dict[str, Any]]:
     """List the recipients with pending calls or visits in the viewer's places, each by their first number.
 
     Those tried least come first, then those waiting longest. A registered person is one row, however many
     reports they made.
     """
-    ways = [way] if way else list(LISTED)
-    rows = Notification.objects.filter(HERE, done_at=None, way__in=ways).filter(worked_by(viewer))
+    ways = [way] if way else list(MANUAL_CHANNELS)
+    rows = Notification.objects.filter(RECIPIENT_NOT_DEPARTED, done_at=None, way__in=ways).filter(
+        build_worker_scope_filter(viewer)
+    )
     who = Coalesce(Cast("person", CharField()), F("number"), output_field=CharField())
     grouped = rows.annotate(who=who).values("who", "way")
     grouped = grouped.annotate(
-        first=Min("number"), since=Min("at"), tried=Max("tries"), lost=Count("pk", filter=NOWHERE)
+        first=Min("number"), since=Min("at"), tried=Max("tries"), lost=Count("pk", filter=HAS_NO_ADDRESS)
     )
     return grouped.order_by("tried", "since", "first")
 
 
-def lines(rows: list[dict[str, Any]], viewer: Viewer | None = None, now: datetime | None = None) -> list[Line]:
-    """Build the display rows for one page of `waiting`, in two more queries plus the apps' contact lookups.
+def build_recipient_rows(
+    rows: list[dict[str, Any]], viewer: Viewer | None = None, now: datetime | None = None
+) -> list[RecipientRow]:
+    """Build the display rows for one page of `list_waiting_recipients`, in two more queries plus the apps' contact lookups.
 
     With `now`, the messages are worded as of that moment and stale ones are left out.
     """
@@ -80,17 +86,17 @@ def lines(rows: list[dict[str, Any]], viewer: Viewer | None = None, now: datetim
     people = [row["who"] for row in rows if row["who"] != row["first"]]
     hers = Q(number__in=numbers) | Q(person__in=people)
     if viewer is not None:  # a unit of the whole street waits in several communities
-        hers &= worked_by(viewer)
+        hers &= build_worker_scope_filter(viewer)
     texts: dict[tuple[str, str], list[Notification]] = {}
-    listed = list(Notification.objects.filter(hers, done_at=None, way__in=LISTED).order_by("pk"))
-    for one in kinds.reword(listed, now) if now else listed:
+    listed = list(Notification.objects.filter(hers, done_at=None, way__in=MANUAL_CHANNELS).order_by("pk"))
+    for one in kinds.refresh_notification_wording(listed, now) if now else listed:
         texts.setdefault((str(one.person_id or one.number), one.way), []).append(one)
     known: dict[str, Contact] = {}
     apps = {one.number: one.app for one in listed if one.number in numbers}
     for app in sorted(set(apps.values())):
-        known |= contacts(app, [number for number in apps if apps[number] == app])
+        known |= resolve_contacts(app, [number for number in apps if apps[number] == app])
     return [
-        Line(
+        RecipientRow(
             number=row["first"],
             way=row["way"],
             since=row["since"],
@@ -104,19 +110,19 @@ def lines(rows: list[dict[str, Any]], viewer: Viewer | None = None, now: datetim
     ]
 
 
-def has_more(viewer: Viewer, number: str) -> bool:
+def has_pending_messages(viewer: Viewer, number: str) -> bool:
     """Return whether a call or visit is still pending for the person listed under a number."""
     people = Notification.objects.filter(number=number).values("person")
-    rows = Notification.objects.filter(worked_by(viewer), done_at=None, way__in=LISTED)
+    rows = Notification.objects.filter(build_worker_scope_filter(viewer), done_at=None, way__in=MANUAL_CHANNELS)
     return rows.filter(Q(number=number) | Q(person__in=people)).exists()
 
 
-def list_unread(rows: QuerySet[Notification], now: datetime) -> list[Notification]:
+def list_unread_notifications(rows: QuerySet[Notification], now: datetime) -> list[Notification]:
     """Return the undelivered ones among the given notifications, worded as of now, oldest first."""
-    return kinds.reword(rows.filter(done_at=None).order_by("pk"), now)
+    return kinds.refresh_notification_wording(rows.filter(done_at=None).order_by("pk"), now)
 
 
-def of_person(person: Person) -> QuerySet[Notification]:
+def list_person_notifications(person: Person) -> QuerySet[Notification]:
     """List a person's past and pending notifications, latest first."""
-    replaced = Q(kind__startswith=DATED, outcome=Notification.Outcome.LAPSED)
+    replaced = Q(kind__startswith=DATE_KIND_PREFIX, outcome=Notification.Outcome.LAPSED)
     return Notification.objects.filter(person=person).exclude(replaced).order_by("-at", "-pk")

@@ -9,22 +9,30 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.notifications.models import Follow, Notification
 from mulin.core.records import retention
-from mulin.core.records.retention import Kept, before
+from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
 HALF_A_YEAR, A_YEAR = 183, 365
 
 
-def _told(now: datetime, days: int) -> QuerySet[Notification]:
-    return Notification.objects.filter(done_at__lt=before(now, days)).order_by("pk")
+def _list_expired_notifications(now: datetime, days: int) -> QuerySet[Notification]:
+    return Notification.objects.filter(done_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _followed(now: datetime, days: int) -> QuerySet[Follow]:
-    since = before(now, days)
+def _list_expired_follows(now: datetime, days: int) -> QuerySet[Follow]:
+    since = compute_retention_cutoff(now, days)
     return Follow.objects.filter(at__lt=since, thread__changed_at__lt=since, thread__due=None).order_by("pk")
 
 
-def register() -> None:
+def register_retention() -> None:
     source = _("说到了就不再需要；半年是本地定的，好查有没有漏说")
-    retention.register(Kept("notifications", _("告诉过谁什么"), HALF_A_YEAR, source, _told, retention.delete))
+    retention.register(
+        RetentionCategory(
+            "notifications", _("告诉过谁什么"), HALF_A_YEAR, source, _list_expired_notifications, retention.delete_rows
+        )
+    )
     source = _("事情没有动静以后就不再需要；一年是本地定的")
-    retention.register(Kept("notifications.follows", _("谁关注了什么"), A_YEAR, source, _followed, retention.delete))
+    retention.register(
+        RetentionCategory(
+            "notifications.follows", _("谁关注了什么"), A_YEAR, source, _list_expired_follows, retention.delete_rows
+        )
+    )

@@ -5,25 +5,25 @@ from __future__ import annotations
 from datetime import datetime, time, timedelta
 
 from mulin.core.notifications.models import Pace
-from mulin.core.records.days import ZONE, local_day
+from mulin.core.records.days import ZONE, to_local_date
 
 MORNING, NIGHT = time(8, 0), time(21, 0)  # quiet from nine in the evening to eight in the morning
 DIGEST = time(18, 0)
 FRIDAY = 4
-PAUSES = tuple(timedelta(minutes=minutes) for minutes in (2, 10, 50, 240))  # a gateway that is down comes back
-NOTICE = timedelta(days=2)  # time for a worker to ring, should the digest fail
-TO_RING = timedelta(hours=18)  # has some office hours in it, also when it spans a night
-UNANSWERED = 3  # calls or visits in vain, after which another way must be found
-LAPSES = timedelta(days=30)  # a list of calls is for news, not for history
+RETRY_DELAYS = tuple(timedelta(minutes=minutes) for minutes in (2, 10, 50, 240))  # a gateway that is down comes back
+DIGEST_MARGIN = timedelta(days=2)  # time for a worker to ring, should the digest fail
+TIME_TO_CALL = timedelta(hours=18)  # has some office hours in it, also when it spans a night
+MAX_FAILED_CONTACTS = 3  # calls or visits in vain, after which another way must be found
+MAX_PENDING_AGE = timedelta(days=30)  # a list of calls is for news, not for history
 
 
-def awake(moment: datetime) -> datetime:
+def skip_quiet_hours(moment: datetime) -> datetime:
     """Return the moment itself, or the next morning if it falls in the quiet hours.
 
     Examples
     --------
     >>> from datetime import UTC
-    >>> awake(datetime(2026, 3, 2, 14, 0, tzinfo=UTC)).isoformat()  # ten in the evening in Shanghai
+    >>> skip_quiet_hours(datetime(2026, 3, 2, 14, 0, tzinfo=UTC)).isoformat()  # ten in the evening in Shanghai
     '2026-03-03T00:00:00+00:00'
     """
     local = moment.astimezone(ZONE)
@@ -33,30 +33,30 @@ def awake(moment: datetime) -> datetime:
     return datetime.combine(day, MORNING, ZONE).astimezone(moment.tzinfo)
 
 
-def again(now: datetime, tries: int) -> datetime:
+def compute_retry_time(now: datetime, tries: int) -> datetime:
     """Return when to retry a failed gateway: after ever longer pauses, and never at night.
 
     >>> from datetime import UTC
     >>> noon = datetime(2026, 3, 2, 4, tzinfo=UTC)
-    >>> [(again(noon, tries) - noon).seconds // 60 for tries in (1, 2, 3, 4)]
+    >>> [(compute_retry_time(noon, tries) - noon).seconds // 60 for tries in (1, 2, 3, 4)]
     [2, 10, 50, 240]
     """
-    return awake(now + PAUSES[min(tries, len(PAUSES)) - 1])
+    return skip_quiet_hours(now + RETRY_DELAYS[min(tries, len(RETRY_DELAYS)) - 1])
 
 
-def too_late(retry_at: datetime, needed_by: datetime | None) -> bool:
+def is_too_late_to_retry(retry_at: datetime, needed_by: datetime | None) -> bool:
     """Return whether waiting for another try would leave a worker too little time to call."""
-    return needed_by is not None and retry_at + TO_RING > needed_by
+    return needed_by is not None and retry_at + TIME_TO_CALL > needed_by
 
 
-def ready(at: datetime, pace: str, needed_by: datetime | None = None) -> datetime:
+def compute_send_time(at: datetime, pace: str, needed_by: datetime | None = None) -> datetime:
     """Return when a notification goes out at a given frequency; at once if the digest would be too late."""
     if pace == Pace.ONCE:
-        return awake(at)
-    day = local_day(at)
+        return skip_quiet_hours(at)
+    day = to_local_date(at)
     if at.astimezone(ZONE).time() >= DIGEST:
         day += timedelta(days=1)
     if pace == Pace.WEEK:
         day += timedelta(days=(FRIDAY - day.weekday()) % 7)
     digest = datetime.combine(day, DIGEST, ZONE).astimezone(at.tzinfo)
-    return awake(at) if needed_by and digest + NOTICE > needed_by else digest
+    return skip_quiet_hours(at) if needed_by and digest + DIGEST_MARGIN > needed_by else digest

@@ -19,16 +19,16 @@ from django.utils.translation import gettext as _
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.notifications import watching
-from mulin.core.notifications.models import HEARD, Notification, Setback
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
+from mulin.core.notifications.models import DELIVERED_OUTCOMES, Notification, Setback
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, Link, Record, build_due_cell, serve_record
 
 MOST_NAMED = 5
 
 
 @dataclass(frozen=True)
-class Dependent:
+class DependentArrangementRow:
     """One row of `workbench/dependents.html`; `href` is empty if the viewer may not open it."""
 
     title: str
@@ -37,45 +37,47 @@ class Dependent:
     href: str
 
 
-def list_dependents(viewer: Viewer, rows: Iterable[Model]) -> list[Dependent]:
+def build_dependent_rows(viewer: Viewer, rows: Iterable[Model]) -> list[DependentArrangementRow]:
     """Return a display row for each arrangement that depends on these records, soonest first."""
     return [
-        Dependent(one.title, str(one.detail), one.day, one.url if viewer.can(watch.verb, one.place_path) else "")
-        for watch, one in watching.list_dependents(rows, timezone.now())
+        DependentArrangementRow(
+            one.title, str(one.detail), one.day, one.url if viewer.can(watch.verb, one.place_path) else ""
+        )
+        for watch, one in watching.list_dependent_arrangements(rows, timezone.now())
     ]
 
 
-def report_setbacks(request: Request, rows: Iterable[Model]) -> None:
+def warn_of_broken_arrangements(request: Request, rows: Iterable[Model]) -> None:
     """Recheck arrangements after records changed, and warn of the dependent ones that cannot be kept."""
     now = timezone.now()
-    found = [(one, one.obstacle) for _watch, one in watching.list_dependents(rows, now) if one.obstacle]
-    watching.check(now=now)
+    found = [(one, one.obstacle) for _watch, one in watching.list_dependent_arrangements(rows, now) if one.obstacle]
+    watching.check_arrangements(now=now)
     if found:
         named = [f"{one.title} · {Setback.describe_cause(obstacle.cause)}" for one, obstacle in found[:MOST_NAMED]]
         facts = {"count": len(found), "named": _("；").join(named)}
         messages.warning(request, _("受影响的安排（%(count)s）已列入待办：%(named)s") % facts)
 
 
-def watch_action(request: Request, action: Action, *rows: Model) -> Action:
+def add_dependency_check(request: Request, action: Action, *rows: Model) -> Action:
     """Wrap an action so that its page lists the arrangements depending on its rows, rechecked afterwards."""
 
     def run(form: Any) -> object:
         result = action.run(form)
-        report_setbacks(request, rows)
+        warn_of_broken_arrangements(request, rows)
         return result
 
-    return replace(action, run=run, dependents=cache(lambda: list_dependents(request.viewer, rows)))
+    return replace(action, run=run, dependents=cache(lambda: build_dependent_rows(request.viewer, rows)))
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def show_setback(request: Request, uuid: UUID) -> HttpResponse:
     """Show why an arrangement cannot be kept and how many people know, with a link to fix it."""
     viewer, now = request.viewer, timezone.now()
-    row = gate.get(Setback.objects.all(), viewer, "read", uuid=uuid)
-    sent = Notification.objects.filter(about=watching.reference(row.key), at__gte=row.since)
+    row = gate.get_visible_or_404(Setback.objects.all(), viewer, "read", uuid=uuid)
+    sent = Notification.objects.filter(about=watching.format_setback_reference(row.key), at__gte=row.since)
 
     def mark_handled(_form: object) -> str:
-        watching.mark_handled(setback=row, by=viewer, now=now)
+        watching.mark_setback_handled(setback=row, by=viewer, now=now)
         return reverse("desk")
 
     record = Record(
@@ -86,10 +88,13 @@ def show_setback(request: Request, uuid: UUID) -> HttpResponse:
         facts="notifications/setback_facts.html",
         context=lambda: {
             "setback": row,
-            "due": build_due_cell(row.due_on, local_day(now)),
-            "heard": sent.filter(outcome__in=HEARD).values("person").distinct().count(),
+            "due": build_due_cell(row.due_on, to_local_date(now)),
+            "heard": sent.filter(outcome__in=DELIVERED_OUTCOMES).values("person").distinct().count(),
             "waiting": sent.filter(done_at=None).count(),
-            "wording": sent.filter(outcome__in=["", *HEARD]).order_by("pk").values_list("text", flat=True).last(),
+            "wording": sent.filter(outcome__in=["", *DELIVERED_OUTCOMES])
+            .order_by("pk")
+            .values_list("text", flat=True)
+            .last(),
         },
     )
     handled = Action(

@@ -9,7 +9,7 @@ from enum import StrEnum
 from mulin.core.records.days import ZONE
 
 
-class Form(StrEnum):
+class TemplateKind(StrEnum):
     """The kinds of event for which an operator may configure separate provider templates."""
 
     NEWS = "news"  # a step of a case, or anything else without a time
@@ -22,7 +22,7 @@ class Form(StrEnum):
 
 
 @dataclass(frozen=True)
-class Short:
+class ShortMessage:
     """A notification in the fewest words; `news` and `note` together say all that the long text does.
 
     `news` should stay within 20 characters. `note` is what somebody typed, such as a reason. `event` names what
@@ -31,7 +31,7 @@ class Short:
     """
 
     news: str
-    form: Form = Form.NEWS
+    form: TemplateKind = TemplateKind.NEWS
     title: str = ""
     event: str = ""
     when: datetime | date | None = None
@@ -59,10 +59,10 @@ def _format_when(when: datetime | date | None, ends: datetime | date | None) -> 
     return f"{start:%Y-%m-%d %H:%M}~" + (f"{end:%H:%M}" if end.date() == start.date() else f"{end:%Y-%m-%d %H:%M}")
 
 
-def brief_time(when: datetime | date) -> str:
-    """Format a day or a moment briefly in Chinese, for `Short.news`.
+def format_brief_time(when: datetime | date) -> str:
+    """Format a day or a moment briefly in Chinese, for `ShortMessage.news`.
 
-    >>> brief_time(date(2026, 3, 2)), brief_time(datetime(2026, 3, 2, 9, 0, tzinfo=ZONE))
+    >>> format_brief_time(date(2026, 3, 2)), format_brief_time(datetime(2026, 3, 2, 9, 0, tzinfo=ZONE))
     ('3月2日', '3月2日9:00')
     """
     if not isinstance(when, datetime):

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from mulin.core.notifications.models import Way
-from mulin.core.notifications.queries import Line
-from mulin.core.places.queries import community_title
+from mulin.core.notifications.models import Channel
+from mulin.core.notifications.queries import RecipientRow
+from mulin.core.places.queries import get_community_title
 
 
-def waiting_table(found: Iterable[Line]) -> Iterator[tuple[object, ...]]:
+def build_recipient_export_rows(found: Iterable[RecipientRow]) -> Iterator[tuple[object, ...]]:
     """Yield a header and a row for each recipient, without telephones, which are shown only one at a time."""
     yield "台账号", "姓名", "社区", "门牌", "说什么", "怎么说", "等到现在", "试过几次"
     for line in found:
-        who = line.contact.name, community_title(line.texts[0].place_path), line.contact.door
+        who = line.contact.name, get_community_title(line.texts[0].place_path), line.contact.door
         what = "\n".join(one.text for one in line.texts)
-        yield line.shown_number, *who, what, Way(line.way).label, line.since, line.tries
+        yield line.shown_number, *who, what, Channel(line.way).label, line.since, line.tries

@@ -8,13 +8,13 @@ from mulin.core.notifications import desk, linking, setback_desk, views
 
 app_name = "notifications"
 urlpatterns = [
-    path("me/told/", views.mine, name="mine"),
-    path("me/told/message/", views.message, name="message"),
-    path("me/told/wechat/", linking.wechat, name="wechat"),
+    path("me/told/", views.show_my_notifications, name="mine"),
+    path("me/told/message/", views.show_linked_message, name="message"),
+    path("me/told/wechat/", linking.link_wechat_account, name="wechat"),
     path("desk/setbacks/<uuid:uuid>/", setback_desk.show_setback, name="setback"),
-    path("desk/told/", desk.waiting, name="waiting"),
-    path("desk/told/doors.pdf", desk.waiting_pdf, name="doors_pdf"),
-    path("desk/told/<str:number>/", desk.told, name="told"),
-    path("desk/told/<str:number>/phone/", desk.phone, name="phone"),
-    path("desk/people/<uuid:uuid>/told/", desk.hers, name="hers"),
+    path("desk/told/", desk.list_residents_to_notify, name="waiting"),
+    path("desk/told/doors.pdf", desk.download_visit_list, name="doors_pdf"),
+    path("desk/told/<str:number>/", desk.record_contact_outcome, name="told"),
+    path("desk/told/<str:number>/phone/", desk.reveal_recipient_phone, name="phone"),
+    path("desk/people/<uuid:uuid>/told/", desk.edit_resident_contact_preference, name="hers"),
 ]

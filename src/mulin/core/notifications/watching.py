@@ -20,20 +20,20 @@ from django.utils.functional import Promise
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.notifications import actions, direct, hearing, kinds, personal
-from mulin.core.notifications.actions import Details, Draft
-from mulin.core.notifications.kinds import Wording
-from mulin.core.notifications.models import DATED, HEARD, Notification, Setback
-from mulin.core.notifications.short_forms import Form, Short
+from mulin.core.notifications.actions import Addressee, MessageDetails
+from mulin.core.notifications.kinds import MessageWording
+from mulin.core.notifications.models import DATE_KIND_PREFIX, DELIVERED_OUTCOMES, Notification, Setback
+from mulin.core.notifications.short_forms import ShortMessage, TemplateKind
 from mulin.core.people.models import Person
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.registry import Registry
 
 Cause = Setback.Cause
 LEFT_BEHIND: Final = ""  # in place of a cause: what the arrangement is a part of has moved or is off
-Basis = tuple[type[Model], int | None]  # a model and a primary key
-KIND = kinds.Kind("setback", at_once=True)
-TO_HANDLE = timedelta(days=2)
+DependencyKey = tuple[type[Model], int | None]  # a model and a primary key
+SETBACK_KIND = kinds.NotificationKind("setback", at_once=True)
+TIME_TO_HANDLE = timedelta(days=2)
 
 
 @dataclass(frozen=True)
@@ -41,7 +41,7 @@ class Obstacle:
     """The reason why an arrangement cannot be kept; without a `warning` for its people it is only a task."""
 
     cause: Cause | Literal[""]
-    warning: Wording | None = None
+    warning: MessageWording | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -59,18 +59,18 @@ class Arrangement:
     day: date
     place_path: str
     url: str
-    rests_on: Collection[Basis]
+    rests_on: Collection[DependencyKey]
     detail: str | Promise = ""
     obstacle: Obstacle | None = None
     people: Callable[[], Iterable[Person]] = tuple
-    others: Callable[[], Iterable[tuple[str, Draft]]] = tuple
-    all_clear: Wording | None = None
-    all_clear_after: Mapping[str, Wording] = field(default_factory=dict)
+    others: Callable[[], Iterable[tuple[str, Addressee]]] = tuple
+    all_clear: MessageWording | None = None
+    all_clear_after: Mapping[str, MessageWording] = field(default_factory=dict)
     link: str = ""
 
 
 @dataclass(frozen=True)
-class Watch:
+class ArrangementWatch:
     """One app's arrangements; their setbacks become the task `name` for holders of the permission `verb`.
 
     `list_arrangements(now)` only reads, in a fixed number of queries.
@@ -82,15 +82,15 @@ class Watch:
     list_arrangements: Callable[[datetime], Iterable[Arrangement]]
 
 
-_watches: Registry[str, Watch] = Registry()
+_watches: Registry[str, ArrangementWatch] = Registry()
 
 
-def register(watch: Watch) -> None:
+def register(watch: ArrangementWatch) -> None:
     """Register an app's arrangements for checking, in `AppConfig.ready`."""
     _watches.add(watch.name, watch)
-    kinds.register(KIND)
+    kinds.register(SETBACK_KIND)
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name=watch.name,
             title=watch.title,
             verb=watch.verb,
@@ -99,7 +99,7 @@ def register(watch: Watch) -> None:
             ),
             day="due_on",
             text=Concat("cause", Value(" "), "title", output_field=TextField()),
-            refine=_name_cause,
+            refine=_add_cause_label,
             key="uuid",
             url=lambda key: reverse("notifications:setback", args=[UUID(key)]),
             covers=("notifications.Setback.due_on",),
@@ -108,7 +108,7 @@ def register(watch: Watch) -> None:
     )
 
 
-def _name_cause(task: owed.Task, _today: date) -> owed.Task:
+def _add_cause_label(task: owed.Task, _today: date) -> owed.Task:
     cause, _space, title = task.text.partition(" ")
     return replace(task, text=f"{title} · {Setback.describe_cause(cause)}")
 
@@ -126,45 +126,47 @@ class SetbackPolicy:
         return row.watch in _watches and viewer.can(_watches[row.watch].verb, row.place_path)
 
 
-def register_policy() -> None:
+def register_setback_policy() -> None:
     gate.register(Setback, SetbackPolicy())
 
 
-def basis_of(row: Model) -> Basis:
+def get_dependency_key(row: Model) -> DependencyKey:
     """Return a row's model and primary key, as listed in an arrangement's `rests_on`."""
     return type(row), row.pk
 
 
-def reference(key: str) -> str:
+def format_setback_reference(key: str) -> str:
     """Return the reference under which people are notified of an arrangement's setbacks."""
-    return personal.reference("BG", UUID(bytes=hashlib.sha256(key.encode()).digest()[:16]))
+    return personal.format_arrangement_reference("BG", UUID(bytes=hashlib.sha256(key.encode()).digest()[:16]))
 
 
-def warn_of_hours(title: str, room: str) -> Obstacle:
+def build_opening_hours_obstacle(title: str, room: str) -> Obstacle:
     """Return the obstacle for a room no longer open at the time; it names no date, so it is sent once."""
     text = f"“{title}”：{room}的开放时间改了，原定的时间可能不开门。去以前请先打电话问社区。"
-    return Obstacle(Cause.ROOM_HOURS, Wording(text, Short("场地可能不开门，去以前请先打电话", title=title)))
+    return Obstacle(
+        Cause.ROOM_HOURS, MessageWording(text, ShortMessage("场地可能不开门，去以前请先打电话", title=title))
+    )
 
 
-def clear_hours(title: str, room: str) -> dict[str, Wording]:
+def build_opening_hours_all_clear(title: str, room: str) -> dict[str, MessageWording]:
     """Return the all-clear after an opening-hours warning; it avoids "as usual", as the date may have moved."""
     text = f"“{title}”：{room}到时候开门，请按最近通知的时间来。"
-    return {Cause.ROOM_HOURS: Wording(text, Short("场地开门，请按最近通知的时间来", title=title))}
+    return {Cause.ROOM_HOURS: MessageWording(text, ShortMessage("场地开门，请按最近通知的时间来", title=title))}
 
 
-def list_arrangements(now: datetime) -> list[tuple[Watch, Arrangement]]:
+def list_all_arrangements(now: datetime) -> list[tuple[ArrangementWatch, Arrangement]]:
     """Return the upcoming arrangements of every app, soonest first."""
     found = [(watch, one) for watch in _watches.values() for one in watch.list_arrangements(now)]
     return sorted(found, key=lambda pair: (pair[1].day, pair[1].title, pair[1].key))
 
 
-def list_dependents(rows: Iterable[Model], now: datetime) -> list[tuple[Watch, Arrangement]]:
+def list_dependent_arrangements(rows: Iterable[Model], now: datetime) -> list[tuple[ArrangementWatch, Arrangement]]:
     """Return the arrangements that depend on any of the given rows."""
-    bases = set(map(basis_of, rows))
-    return [pair for pair in list_arrangements(now) if not bases.isdisjoint(pair[1].rests_on)]
+    bases = set(map(get_dependency_key, rows))
+    return [pair for pair in list_all_arrangements(now) if not bases.isdisjoint(pair[1].rests_on)]
 
 
-def check(*, now: datetime, only: str = "", on: Model | None = None) -> list[Setback]:
+def check_arrangements(*, now: datetime, only: str = "", on: Model | None = None) -> list[Setback]:
     """Check that each arrangement can be kept; open and close setbacks, notify people, return the new ones.
 
     An action narrows it to `only` one watch and to what depends `on` the row it changed. It writes only what
@@ -175,43 +177,49 @@ def check(*, now: datetime, only: str = "", on: Model | None = None) -> list[Set
         known = {row.key: row for row in Setback.objects.filter(watch=watch.name)}
         for one in watch.list_arrangements(now):
             row = known.pop(one.key, None)
-            if (row or one.obstacle) and (on is None or basis_of(on) in one.rests_on):
+            if (row or one.obstacle) and (on is None or get_dependency_key(on) in one.rests_on):
                 is_new = one.obstacle is not None and (row is None or row.cause != one.obstacle.cause)
                 # Compare before opening a transaction, so that an unchanged setback takes no lock.
-                if is_new or (row and _differs(row, one)):
+                if is_new or (row and _is_setback_outdated(row, one)):
                     with transaction.atomic():
-                        row = _update(watch, one, now)
+                        row = _sync_setback_row(watch, one, now)
                 raised += [row] if is_new and row else []
         if known and on is None:  # over, cancelled or moved: its own app has said so
             with transaction.atomic():
-                personal.withdraw([reference(key) for key in known], now=now)
+                personal.withdraw_pending_notes([format_setback_reference(key) for key in known], now=now)
                 Setback.objects.filter(pk__in=[row.pk for row in known.values()]).delete()
     return raised
 
 
-def _describe(one: Arrangement) -> dict[str, str]:
+def _build_setback_columns(one: Arrangement) -> dict[str, str]:
     return {"title": one.title[:200], "url": one.url, "place_path": one.place_path}
 
 
-def _differs(row: Setback, one: Arrangement) -> bool:
-    moved = any(getattr(row, name) != value for name, value in _describe(one).items())
-    return one.obstacle is None or moved or any(_compare_messages(row, one))
+def _is_setback_outdated(row: Setback, one: Arrangement) -> bool:
+    moved = any(getattr(row, name) != value for name, value in _build_setback_columns(one).items())
+    return one.obstacle is None or moved or any(_diff_setback_messages(row, one))
 
 
-def _update(watch: Watch, one: Arrangement, now: datetime) -> Setback | None:
+def _sync_setback_row(watch: ArrangementWatch, one: Arrangement, now: datetime) -> Setback | None:
     """Create, update or delete an arrangement's setback; the row lock serialises requests and the scheduler."""
-    rows, today = Setback.objects.select_for_update(), local_day(now)
+    rows, today = Setback.objects.select_for_update(), to_local_date(now)
     if one.obstacle is None:
         if row := rows.filter(watch=watch.name, key=one.key).first():
-            _tell(row, one, now)
+            _sync_setback_messages(row, one, now)
             row.delete()
         return None
-    state = {"cause": one.obstacle.cause, "due_on": max(today, min(one.day, today + TO_HANDLE)), "handled_at": None}
-    row, _made = rows.get_or_create(watch=watch.name, key=one.key, defaults={**state, **_describe(one), "since": now})
-    for name, value in (_describe(one) | (state if row.cause != one.obstacle.cause else {})).items():
+    state = {
+        "cause": one.obstacle.cause,
+        "due_on": max(today, min(one.day, today + TIME_TO_HANDLE)),
+        "handled_at": None,
+    }
+    row, _made = rows.get_or_create(
+        watch=watch.name, key=one.key, defaults={**state, **_build_setback_columns(one), "since": now}
+    )
+    for name, value in (_build_setback_columns(one) | (state if row.cause != one.obstacle.cause else {})).items():
         setattr(row, name, value)
     row.save()
-    _tell(row, one, now)
+    _sync_setback_messages(row, one, now)
     return row
 
 
@@ -219,20 +227,20 @@ def _identify_recipient(message: Notification) -> int | str:
     return message.person_id or message.number
 
 
-def _list_invited_since(warnings: list[Notification], link: str) -> set[int | str]:
+def _list_invited_after_warning(warnings: list[Notification], link: str) -> set[int | str]:
     """Return the people who got a date for the same event after a warning, and may think it is lifted."""
     warned_at = {_identify_recipient(message): message.done_at for message in warnings if message.done_at}
     theirs = Q(person__in={one.person_id for one in warnings}) | Q(number__in={one.number for one in warnings})
-    dated = Notification.objects.filter(theirs, link=link, outcome__in=HEARD)
-    dated = dated.filter(Q(kind__startswith=DATED) | Q(short__form=Form.DATE.value))
+    dated = Notification.objects.filter(theirs, link=link, outcome__in=DELIVERED_OUTCOMES)
+    dated = dated.filter(Q(kind__startswith=DATE_KIND_PREFIX) | Q(short__form=TemplateKind.DATE.value))
     heard_at = ((person or number, at) for person, number, at in dated.values_list("person", "number", "done_at"))
     return {key for key, at in heard_at if at and at > warned_at.get(key, at)}
 
 
-def _compare_messages(row: Setback, one: Arrangement) -> tuple[list[int], list[tuple[Draft, Notification]]]:
+def _diff_setback_messages(row: Setback, one: Arrangement) -> tuple[list[int], list[tuple[Addressee, Notification]]]:
     """Return a setback's pending messages that are no longer true, and the unsaved ones that are missing."""
     warning = one.obstacle.warning if one.obstacle else None
-    wording, about = warning or one.all_clear_after.get(row.cause, one.all_clear), reference(one.key)
+    wording, about = warning or one.all_clear_after.get(row.cause, one.all_clear), format_setback_reference(one.key)
     messages = list(Notification.objects.filter(about=about).order_by("pk"))
     # An all-clear is owed for any warning that may have arrived, also one from an earlier time of the same trouble.
     found = [message for message in messages if not warning or message.done_at is None or message.at >= row.since]
@@ -242,15 +250,18 @@ def _compare_messages(row: Setback, one: Arrangement) -> tuple[list[int], list[t
     heard = [
         message
         for message in found
-        if message.outcome in HEARD or (not warning and message.announced_at and message.text != text)
+        if message.outcome in DELIVERED_OUTCOMES or (not warning and message.announced_at and message.text != text)
     ]
     knows = {_identify_recipient(message): message.text for message in heard}
     if warning and knows and one.link:
-        knows |= dict.fromkeys(_list_invited_since(heard, one.link), "")
+        knows |= dict.fromkeys(_list_invited_after_warning(heard, one.link), "")
     people = sorted((person for person in one.people() if not (warning and person.left_on)), key=attrgetter("pk"))
-    details, missing = Details(kind=KIND.name, short=wording.short if wording else None, link=one.link), {}
-    for app, draft in [*((direct.APP, direct.to_person(person)) for person in people), *one.others()]:
-        new = actions.build(app, draft, about, text, details)
+    details, missing = (
+        MessageDetails(kind=SETBACK_KIND.name, short=wording.short if wording else None, link=one.link),
+        {},
+    )
+    for app, draft in [*((direct.APP, direct.build_person_addressee(person)) for person in people), *one.others()]:
+        new = actions.build_notification(app, draft, about, text, details)
         key = _identify_recipient(new)
         if wording and (warning or key in knows) and knows.get(key) != text:
             missing[key] = draft, new
@@ -265,15 +276,15 @@ def _compare_messages(row: Setback, one: Arrangement) -> tuple[list[int], list[t
     return outdated, list(missing.values())
 
 
-def _tell(row: Setback, one: Arrangement, now: datetime) -> None:
-    outdated, missing = _compare_messages(row, one)
+def _sync_setback_messages(row: Setback, one: Arrangement, now: datetime) -> None:
+    outdated, missing = _diff_setback_messages(row, one)
     hearing.lapse_waiting(Notification.objects.filter(pk__in=outdated), now)
     if missing:
-        actions.put_down(missing, now)
+        actions.save_routed_notifications(missing, now)
 
 
-def mark_handled(*, setback: Setback, by: Viewer, now: datetime) -> None:
+def mark_setback_handled(*, setback: Setback, by: Viewer, now: datetime) -> None:
     """Remove a setback from the tasks although its cause remains; a new cause makes it a task again."""
-    if not gate.may(by, "handle", setback):
+    if not gate.has_permission(by, "handle", setback):
         raise Http404
     Setback.objects.filter(pk=setback.pk, handled_at=None).update(handled_at=now)

@@ -30,12 +30,12 @@ class BadMessageError(ValueError):
     """A request body that is not a valid WeChat message."""
 
 
-def sign(*parts: str) -> str:
+def compute_wechat_signature(*parts: str) -> str:
     """Return WeChat's signature: the SHA-1 of the sorted parts."""
     return hashlib.sha1("".join(sorted(parts)).encode()).hexdigest()  # noqa: S324 - WeChat prescribes it
 
 
-def parse_xml(data: bytes) -> dict[str, str]:
+def parse_wechat_xml(data: bytes) -> dict[str, str]:
     """Return the fields of a flat XML message. Nothing is expanded or loaded, and a document type is refused."""
     parser = etree.XMLParser(encoding="utf-8", resolve_entities=False, load_dtd=False, no_network=True)
     try:
@@ -47,7 +47,7 @@ def parse_xml(data: bytes) -> dict[str, str]:
     return {child.tag: child.text or "" for child in root if isinstance(child.tag, str)}
 
 
-def write_xml(**fields: str | int) -> bytes:
+def build_wechat_xml(**fields: str | int) -> bytes:
     """Return a flat XML message with its texts in CDATA, as WeChat's examples have them."""
     root = etree.Element("xml")
     for name, value in fields.items():
@@ -57,7 +57,7 @@ def write_xml(**fields: str | int) -> bytes:
 
 
 @dataclass(frozen=True)
-class Envelope:
+class WeChatEnvelope:
     """The verifier and cipher for WeChat requests and replies; with an `aes_key` it requires encryption."""
 
     app_id: str
@@ -69,24 +69,27 @@ class Envelope:
         timestamp, nonce = query.get("timestamp", ""), query.get("nonce", "")
         given = query.get("signature" if encrypted is None else "msg_signature", "")
         fresh = re.fullmatch(r"[0-9]{1,12}", timestamp) and abs(now.timestamp() - int(timestamp)) <= CLOCK_SKEW
-        if not (fresh and constant_time_compare(given, sign(self.token, timestamp, nonce, encrypted or ""))):
+        if not (
+            fresh
+            and constant_time_compare(given, compute_wechat_signature(self.token, timestamp, nonce, encrypted or ""))
+        ):
             raise BadSignatureError
 
     def read_signed_message(self, query: Mapping[str, str], body: bytes, now: datetime) -> dict[str, str]:
         """Verify a WeChat request and return its message's fields."""
         if not self.aes_key:
             self.verify_signature(query, now)
-            return parse_xml(body)
-        encrypted = parse_xml(body).get("Encrypt")
+            return parse_wechat_xml(body)
+        encrypted = parse_wechat_xml(body).get("Encrypt")
         if not encrypted:
             raise BadSignatureError
         self.verify_signature(query, now, encrypted)
-        return parse_xml(self.decrypt(encrypted))
+        return parse_wechat_xml(self.decrypt(encrypted))
 
     def write_reply(self, to: Mapping[str, str], text: str, now: datetime) -> bytes:
         """Return the passive text reply to a message."""
         moment = int(now.timestamp())
-        reply = write_xml(
+        reply = build_wechat_xml(
             ToUserName=to["FromUserName"],
             FromUserName=to.get("ToUserName", ""),
             CreateTime=moment,
@@ -96,8 +99,8 @@ class Envelope:
         if not self.aes_key:
             return reply
         encrypted, nonce = self.encrypt(reply), str(secrets.randbelow(10**9))
-        signature = sign(self.token, str(moment), nonce, encrypted)
-        return write_xml(Encrypt=encrypted, MsgSignature=signature, TimeStamp=moment, Nonce=nonce)
+        signature = compute_wechat_signature(self.token, str(moment), nonce, encrypted)
+        return build_wechat_xml(Encrypt=encrypted, MsgSignature=signature, TimeStamp=moment, Nonce=nonce)
 
     def _build_cipher(self) -> Cipher[modes.CBC]:
         key = base64.b64decode(f"{self.aes_key}=")

@@ -21,7 +21,7 @@ def register(writer: Callable[..., None]) -> None:
 
 
 @contextmanager
-def skip_repeated_looks() -> Iterator[None]:
+def deduplicate_access_log() -> Iterator[None]:
     """Log each read of personal data only once in this block, even if several parts of a page read it."""
     token = _logged.set(set())
     try:
@@ -30,7 +30,7 @@ def skip_repeated_looks() -> Iterator[None]:
         _logged.reset(token)
 
 
-def log_look(subjects: Iterable[UUID], *, field: str, purpose: str, viewer: Viewer, now: datetime) -> None:
+def log_person_access(subjects: Iterable[UUID], *, field: str, purpose: str, viewer: Viewer, now: datetime) -> None:
     """Record in the access log that the viewer read a field of these people; fail if no writer is set."""
     (writer,) = _writers.values()
     if (logged := _logged.get()) is not None:

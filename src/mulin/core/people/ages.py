@@ -9,7 +9,7 @@ from typing import Protocol
 from django.db.models import Case, Expression, F, IntegerField, Q, Value, When
 
 
-class Born(Protocol):
+class HasBirthDate(Protocol):
     """Any object with a birth date or a birth year."""
 
     @property
@@ -21,7 +21,7 @@ class Born(Protocol):
         """The birth year, if known."""
 
 
-def compute_age(person: Born, day: date) -> int | None:
+def compute_age(person: HasBirthDate, day: date) -> int | None:
     """Return a person's age on a day; with only a birth year, the age reached in that year."""
     if person.birth_date:
         born = person.birth_date
@@ -29,7 +29,7 @@ def compute_age(person: Born, day: date) -> int | None:
     return None if person.birth_year is None else day.year - person.birth_year
 
 
-def has_reached(person: Born, age: int, day: date) -> bool | None:
+def has_reached_age(person: HasBirthDate, age: int, day: date) -> bool | None:
     """Return whether a person has reached an age on a day; None if the known birth data cannot tell."""
     reached = compute_age(person, day)
     if reached is None or (reached == age and not person.birth_date and (day.month, day.day) != (12, 31)):
@@ -37,22 +37,22 @@ def has_reached(person: Born, age: int, day: date) -> bool | None:
     return reached >= age
 
 
-def find_last_birth_date(age: int, day: date) -> date:
+def compute_latest_birth_date(age: int, day: date) -> date:
     """Return the latest birth date that gives this age on a day; a 29 February birthday counts on 1 March."""
     year = day.year - age
     return date(year, day.month, min(day.day, calendar.monthrange(year, day.month)[1]))
 
 
-def surely_reached(age: int, day: date) -> Q:
+def build_min_age_filter(age: int, day: date) -> Q:
     """Return a `Q` for people who have certainly reached an age on a day."""
-    last = find_last_birth_date(age, day)
+    last = compute_latest_birth_date(age, day)
     whole_year = last.year if (day.month, day.day) == (12, 31) else last.year - 1
     return Q(birth_date__lte=last) | Q(birth_date=None, birth_year__lte=whole_year)
 
 
-def surely_under(age: int, day: date) -> Q:
+def build_under_age_filter(age: int, day: date) -> Q:
     """Return a `Q` for people who are certainly under an age on a day."""
-    return Q(birth_date__gt=find_last_birth_date(age, day)) | Q(birth_date=None, birth_year__gt=day.year - age)
+    return Q(birth_date__gt=compute_latest_birth_date(age, day)) | Q(birth_date=None, birth_year__gt=day.year - age)
 
 
 def build_age_column(day: date) -> Expression:

@@ -1,6 +1,6 @@
 """The registry of arranged visits of all apps, which prevents booking a helper twice.
 
-An app that arranges help registers its part in `AppConfig.ready`, and asks `need_free` before it arranges more.
+An app that arranges help registers its part in `AppConfig.ready`, and asks `require_helpers_available` before it arranges more.
 """
 
 from __future__ import annotations
@@ -12,15 +12,15 @@ from datetime import datetime
 
 from django.utils.translation import gettext as _
 
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.people.models import Person
-from mulin.core.records.days import ZONE, local_day
+from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import Refusal
 from mulin.core.registry import Registry
 
 
 @dataclass(frozen=True)
-class Span:
+class BusyPeriod:
     """A period in which a helper is booked.
 
     `person` is a primary key, and `what` the uuid of the arrangement. With `away` the person is not
@@ -34,12 +34,12 @@ class Span:
     away: bool = False
 
 
-Source = Callable[[Collection[int], datetime, datetime], Iterable[Span]]
-_SOURCES: Registry[str, Source] = Registry()
+BusyPeriodSource = Callable[[Collection[int], datetime, datetime], Iterable[BusyPeriod]]
+_SOURCES: Registry[str, BusyPeriodSource] = Registry()
 _REMARKS: Registry[str, Callable[[datetime], str]] = Registry()
 
 
-def register(name: str, source: Source) -> None:
+def register(name: str, source: BusyPeriodSource) -> None:
     """Register an app's function that lists the bookings of given people that overlap a period."""
     _SOURCES.add(name, source)
 
@@ -49,21 +49,21 @@ def register_booking_remark(name: str, say: Callable[[datetime], str]) -> None:
     _REMARKS.add(name, say)
 
 
-def remarks(at: datetime) -> list[str]:
+def list_booking_remarks(at: datetime) -> list[str]:
     """Return the apps' remarks for a worker who books help at this time."""
     return [said for say in _REMARKS.values() if (said := say(at))]
 
 
-def spans(people: Collection[int], first: datetime, last: datetime) -> dict[int, list[Span]]:
+def list_busy_periods(people: Collection[int], first: datetime, last: datetime) -> dict[int, list[BusyPeriod]]:
     """Return each person's bookings, from all apps, between two times."""
-    found: dict[int, list[Span]] = defaultdict(list)
+    found: dict[int, list[BusyPeriod]] = defaultdict(list)
     for source in _SOURCES.values():
         for span in source(people, first, last):
             found[span.person].append(span)
     return found
 
 
-def need_free(wanted: Sequence[Span], *, instead_of: str = "") -> None:
+def require_helpers_available(wanted: Sequence[BusyPeriod], *, instead_of: str = "") -> None:
     """Refuse unless every requested helper is free; call this in the transaction that books them.
 
     `instead_of` is the uuid of an arrangement that is being rescheduled; it does not count as a conflict.
@@ -73,26 +73,26 @@ def need_free(wanted: Sequence[Span], *, instead_of: str = "") -> None:
     people = sorted({span.person for span in wanted})
     rows = Person.objects.select_for_update(no_key=True).filter(pk__in=people).order_by("pk")
     names = dict(rows.values_list("pk", "name"))  # two who arrange for one at the same time wait for each other
-    taken = spans(people, min(span.starts for span in wanted), max(span.ends for span in wanted))
+    taken = list_busy_periods(people, min(span.starts for span in wanted), max(span.ends for span in wanted))
     for span in wanted:
         for other in taken[span.person]:
             again = instead_of and other.what == instead_of
             if not again and other.starts < span.ends and span.starts < other.ends:
-                raise Refusal(_said(names.get(span.person, ""), other))
+                raise Refusal(_describe_booking_conflict(names.get(span.person, ""), other))
         # The requested periods must not overlap one another either.
         taken[span.person].append(span)
 
 
-def _said(name: str, span: Span) -> str:
+def _describe_booking_conflict(name: str, span: BusyPeriod) -> str:
     if span.away:
-        back = {"name": name, "day": short_day(local_day(span.ends))}
+        back = {"name": name, "day": format_short_date(to_local_date(span.ends))}
         return _("%(name)s请假了，%(day)s才回来。请换个时间，或者请别人去。") % back
     begins, ends = span.starts.astimezone(ZONE), span.ends.astimezone(ZONE)
     return _(
         "%(name)s %(day)s %(starts)s 到 %(ends)s 已经约好去帮忙，同一段时间不能约两次。请换个时间，或者请别人去。"
     ) % {
         "name": name,
-        "day": short_day(local_day(span.starts)),
+        "day": format_short_date(to_local_date(span.starts)),
         "starts": f"{begins:%H:%M}",
         "ends": f"{ends:%H:%M}",
     }

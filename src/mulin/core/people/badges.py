@@ -14,9 +14,9 @@ from mulin.core.people.ages import compute_age
 from mulin.core.people.choices import HukouKind
 from mulin.core.people.facts import Condition
 from mulin.core.people.facts.selection import PURPOSE
-from mulin.core.people.marks import read_marks
+from mulin.core.people.marks import read_resident_marks
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 VERY_OLD = 80
 TONES = {mark_kinds.ALONE: "warm", mark_kinds.DIBAO: "lake", mark_kinds.DISABLED: "plum"}
@@ -36,8 +36,8 @@ def list_badges(
     people: Sequence[Person], viewer: Viewer, now: datetime, day: date | None = None
 ) -> dict[int, list[Badge]]:
     """Return each person's badges on a day; reading stored marks needs permission and is logged."""
-    kinds = mark_kinds.list_kinds(viewer) if people else []
-    stored = read_marks(people, viewer=viewer, purpose=PURPOSE, now=now, on=day) if kinds else {}
+    kinds = mark_kinds.list_visible_mark_kinds(viewer) if people else []
+    stored = read_resident_marks(people, viewer=viewer, purpose=PURPOSE, now=now, on=day) if kinds else {}
     known = {
         kind.code: Badge(rank, kind.title, TONES.get(kind.code, ""), Condition("mark", (kind.code,)))
         for rank, kind in enumerate(kinds)
@@ -47,6 +47,6 @@ def list_badges(
     found = {}
     for person in people:
         badges = [known[code] for code in stored.get(person.pk, {}) if code in known]
-        badges += [old] * (not person.left_on and (compute_age(person, day or local_day(now)) or 0) >= VERY_OLD)
+        badges += [old] * (not person.left_on and (compute_age(person, day or to_local_date(now)) or 0) >= VERY_OLD)
         found[person.pk] = sorted(badges + [new] * (person.hukou_kind == HukouKind.NEWCOMER))
     return found

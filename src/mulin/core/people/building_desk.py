@@ -17,20 +17,20 @@ from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people import profile, queries
-from mulin.core.people.access_log import log_look
+from mulin.core.people.access_log import log_person_access
 from mulin.core.people.badges import Badge, list_badges
 from mulin.core.people.cells import build_visit_cell, build_visit_link, describe_age, describe_days_ago
 from mulin.core.people.facts import Condition, Selection
-from mulin.core.people.floor_plan import arrange_doors
+from mulin.core.people.floor_plan import arrange_doors_by_floor
 from mulin.core.people.models import Merge, Person
 from mulin.core.places import address
-from mulin.core.places.grids import GridMap, name_grid
+from mulin.core.places.grids import GridMap, get_grid_title
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import as_walked
-from mulin.core.places.queries import full_address
-from mulin.core.records.days import local_day, midnight
+from mulin.core.places.normal import build_natural_sort_key
+from mulin.core.places.queries import format_full_address
+from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.workbench import Link, Record, TimelineItem, serve_record
 
 RECENT, STALE = 30, 90  # days since the last visit
@@ -56,14 +56,14 @@ class DoorCell:
     marks: list[Badge] = field(default_factory=list)
 
 
-def _get_place(viewer: Viewer, uuid: UUID, kind: Kind) -> Place:
+def _get_visible_place(viewer: Viewer, uuid: UUID, kind: Kind) -> Place:
     rows = Place.objects.filter(viewer.build_scope_filter("people.read", "path"), kind=kind).select_related("parent")
-    return gate.get(rows, viewer, "read", uuid=uuid)
+    return gate.get_visible_or_404(rows, viewer, "read", uuid=uuid)
 
 
-def _group_residents(place: Place, viewer: Viewer) -> dict[int, list[Person]]:
+def _group_residents_by_door(place: Place, viewer: Viewer) -> dict[int, list[Person]]:
     """Return the residents at or below a place by the primary key of their door, counting second homes."""
-    living = gate.visible(queries.living(), viewer, "list").order_by("pk")
+    living = gate.filter_visible(queries.list_current_residents(), viewer, "list").order_by("pk")
     found = defaultdict(list)
     for person in living.filter(place_path__below=place.path):
         found[person.place_id].append(person)
@@ -76,24 +76,26 @@ def _group_residents(place: Place, viewer: Viewer) -> dict[int, list[Person]]:
     return found
 
 
-def _build_cells(building: Place, residents: dict[int, list[Person]], viewer: Viewer, now: datetime) -> list[DoorCell]:
+def _build_door_cells(
+    building: Place, residents: dict[int, list[Person]], viewer: Viewer, now: datetime
+) -> list[DoorCell]:
     people = [person for household in residents.values() for person in household]
     visits, cases = profile.find_last_visits(people, viewer, now), profile.find_open_cases(people, viewer)
     cells = []
-    for door in gate.visible(building.children.filter(kind=Kind.DOOR), viewer, "list").defer("shape"):
+    for door in gate.filter_visible(building.children.filter(kind=Kind.DOOR), viewer, "list").defer("shape"):
         household = residents.get(door.pk, [])
         last = max((visits[person.pk] for person in household if person.pk in visits), default=None)
         if last:
-            days = (local_day(now) - local_day(last)).days
+            days = (to_local_date(now) - to_local_date(last)).days
             tone, visited = "brand" if days <= RECENT else "gold" if days <= STALE else "warm", describe_days_ago(days)
         else:
-            tone, visited = "empty" if not household else "none" * profile.sees_visits(viewer, door.path), ""
+            tone, visited = "empty" if not household else "none" * profile.may_see_visits(viewer, door.path), ""
         label = door.name.removeprefix(building.name) or door.code
         cells.append(DoorCell(door, label, household, tone, visited, any(one.pk in cases for one in household)))
     return cells
 
 
-def _add_marks(cells: list[DoorCell], badges: dict[int, list[Badge]], *, coloured: bool) -> list[DoorCell]:
+def _add_badges_to_cells(cells: list[DoorCell], badges: dict[int, list[Badge]], *, coloured: bool) -> list[DoorCell]:
     """Add the residents' badges to each door cell; if `coloured`, the first badge sets the cell's colour."""
     found = []
     for cell in cells:
@@ -103,7 +105,9 @@ def _add_marks(cells: list[DoorCell], badges: dict[int, list[Badge]], *, coloure
     return found
 
 
-def _count_marks(building: Place, people: list[Person], badges: dict[int, list[Badge]]) -> list[tuple[Badge, int, str]]:
+def _count_building_badges(
+    building: Place, people: list[Person], badges: dict[int, list[Badge]]
+) -> list[tuple[Badge, int, str]]:
     """Return each badge with the number of the building's residents who have it and the URL of their list."""
     here = Selection((Condition("building", (building.path,)),))
     own = (person for person in people if person.place_path.startswith(building.path))
@@ -111,9 +115,9 @@ def _count_marks(building: Place, people: list[Person], badges: dict[int, list[B
     return [(badge, number, here.with_conditions(badge.condition).url) for badge, number in sorted(counts.items())]
 
 
-def _lay_out(building: Place, cells: list[DoorCell]) -> dict[str, Any]:
+def _build_floor_plan_context(building: Place, cells: list[DoorCell]) -> dict[str, Any]:
     by_code = {cell.door.code: cell for cell in cells}
-    wings, others = arrange_doors(by_code, has_floors=address.has_entrances(building.name))
+    wings, others = arrange_doors_by_floor(by_code, has_floors=address.has_numbered_entrances(building.name))
     return {
         "wings": [
             {
@@ -131,7 +135,7 @@ def _lay_out(building: Place, cells: list[DoorCell]) -> dict[str, Any]:
     }
 
 
-def _list_links(place: Place, viewer: Viewer) -> tuple[Link | str, list[Link]]:
+def _list_place_action_links(place: Place, viewer: Viewer) -> tuple[Link | str, list[Link]]:
     """Return the primary button and the other action links of a building or door page."""
     links, edit_url = [], reverse("places:place", args=[place.uuid])
     if viewer.can("people.edit", place.path):
@@ -144,40 +148,40 @@ def _list_links(place: Place, viewer: Viewer) -> tuple[Link | str, list[Link]]:
     return build_visit_link(place) if viewer.can("voice.record", place.path) else "", links
 
 
-@page(verb="people.read")
+@declare_page_access(verb="people.read")
 def show_building(request: Request, uuid: UUID) -> HttpResponse:
     """Show a building's flats with their residents and marks, coloured by last visit or by mark."""
     viewer, now = request.viewer, timezone.now()
-    building = _get_place(viewer, uuid, Kind.BUILDING)
-    residents = _group_residents(building, viewer)
-    cells = _build_cells(building, residents, viewer, now)
+    building = _get_visible_place(viewer, uuid, Kind.BUILDING)
+    residents = _group_residents_by_door(building, viewer)
+    cells = _build_door_cells(building, residents, viewer, now)
     tones, occupied = Counter(cell.tone for cell in cells), [cell for cell in cells if cell.people]
     visited = tones["brand"] + tones["gold"]
     people = list({person.pk: person for household in residents.values() for person in household}.values())
     badges, by_marks = list_badges(people, viewer, now), request.GET.get("by") == "marks"
-    cells = _add_marks(cells, badges, coloured=by_marks)
+    cells = _add_badges_to_cells(cells, badges, coloured=by_marks)
     grid = GridMap().find_grid(building.path)
     siblings = Place.objects.filter(
         viewer.build_scope_filter("people.read", "path"), parent=building.parent, kind=Kind.BUILDING
     )
     context = {
-        **_lay_out(building, cells),
+        **_build_floor_plan_context(building, cells),
         "building": building,
         "by_marks": by_marks,
-        "marks": _count_marks(building, people, badges),
+        "marks": _count_building_badges(building, people, badges),
         "without_age": sum(one.birth_year is None and one.place_path.startswith(building.path) for one in people),
         "without_age_url": reverse("people:list", query={"building": building.path, "age": "unknown"}),
-        "grid": grid and Link(name_grid(grid), reverse("grid", args=[grid.uuid])),
+        "grid": grid and Link(get_grid_title(grid), reverse("grid", args=[grid.uuid])),
         "doors": len(cells),
         "households": len(occupied),
         "residents": len(people),
         "without_door": residents.get(building.pk, []),
         "legend": [(tone, label, tones[tone]) for tone, label in TONES.items() if tones[tone]],
         "open_cases": sum(cell.has_open_case for cell in cells),
-        "sees_visits": profile.sees_visits(viewer, building.path),
+        "sees_visits": profile.may_see_visits(viewer, building.path),
         "visited": visited,
         "visited_percent": 100 * visited // len(occupied) if occupied else 0,
-        "siblings": sorted(siblings.defer("shape"), key=lambda place: as_walked(place.path)),
+        "siblings": sorted(siblings.defer("shape"), key=lambda place: build_natural_sort_key(place.path)),
         "residents_url": reverse("people:list", query={"building": building.path}),
     }
     record = Record(
@@ -187,7 +191,7 @@ def show_building(request: Request, uuid: UUID) -> HttpResponse:
         template="people/building.html",
         context=lambda: context,
     )
-    next_step, links = _list_links(building, viewer)
+    next_step, links = _list_place_action_links(building, viewer)
     return serve_record(request, record, next_step=next_step, links=links)
 
 
@@ -197,31 +201,31 @@ def _list_household_events(people: list[Person], visits: dict[int, datetime]) ->
         url = reverse("people:person", args=[person.uuid])
         moments = [(person.added_at, _("建立档案"), "user-round"), (visits.get(person.pk), _("上次走访"), "hand-heart")]
         left = _("迁出或去世登记") if person.left_day_unknown else _("迁出或去世")
-        moments.append((midnight(person.left_on) if person.left_on else None, left, "door-open"))
+        moments.append((start_of_day(person.left_on) if person.left_on else None, left, "door-open"))
         events += [
-            (at, TimelineItem(local_day(at), what, person.name, href=url, icon=icon))
+            (at, TimelineItem(to_local_date(at), what, person.name, href=url, icon=icon))
             for at, what, icon in moments
             if at
         ]
     return [item for _at, item in sorted(events, key=lambda event: event[0], reverse=True)]
 
 
-@page(verb="people.read")
+@declare_page_access(verb="people.read")
 def show_household(request: Request, uuid: UUID) -> HttpResponse:
     """Show a flat's residents, their open cases and its former residents."""
     viewer, now = request.viewer, timezone.now()
-    door, today = _get_place(viewer, uuid, Kind.DOOR), local_day(now)
-    members = _group_residents(door, viewer).get(door.pk, [])
-    gone = gate.visible(Person.objects.filter(place=door, left_on__isnull=False), viewer, "list")
+    door, today = _get_visible_place(viewer, uuid, Kind.DOOR), to_local_date(now)
+    members = _group_residents_by_door(door, viewer).get(door.pk, [])
+    gone = gate.filter_visible(Person.objects.filter(place=door, left_on__isnull=False), viewer, "list")
     visits, cases = profile.find_last_visits(members, viewer, now), profile.find_open_cases(members, viewer)
     raising = [person for person in members if person.pk in cases]
-    log_look(
+    log_person_access(
         [one.uuid for one in raising], field="dealings", purpose=gettext_noop("查看住户情况"), viewer=viewer, now=now
     )
     badges = list_badges(members, viewer, now)
     context = {
         "door": door,
-        "address": full_address(door),
+        "address": format_full_address(door),
         "members": [
             (one, " · ".join(filter(None, [describe_age(one, today), *(badge.title for badge in badges[one.pk])])))
             for one in members
@@ -229,7 +233,7 @@ def show_household(request: Request, uuid: UUID) -> HttpResponse:
         "cases": [(person, case) for person in raising for case in cases[person.pk]],
         "history": _list_household_events([*members, *gone.order_by(F("left_on").desc(), "pk")], visits),
         "visit": build_visit_cell(max(visits.values(), default=None), today),
-        "sees_visits": bool(members) and profile.sees_visits(viewer, door.path),
+        "sees_visits": bool(members) and profile.may_see_visits(viewer, door.path),
     }
     building = door.parent if door.parent and door.parent.kind == Kind.BUILDING else None
     parent = Link(_("楼栋房屋"), reverse("places:buildings"))
@@ -238,5 +242,5 @@ def show_household(request: Request, uuid: UUID) -> HttpResponse:
     record = Record(
         title=door.title, url=request.path, parent=parent, template="people/household.html", context=lambda: context
     )
-    next_step, links = _list_links(door, viewer)
+    next_step, links = _list_place_action_links(door, viewer)
     return serve_record(request, record, next_step=next_step, links=links)

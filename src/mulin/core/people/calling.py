@@ -10,28 +10,28 @@ from django.utils.translation import gettext_noop
 
 from mulin.core.gate import Viewer
 from mulin.core.people import queries
-from mulin.core.people.access_log import log_look
+from mulin.core.people.access_log import log_person_access
 from mulin.core.people.models import Person, Purpose
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 from mulin.core.workbench import Cell
 
 
-def may_call(viewer: Viewer, person: Person) -> bool:
+def may_call_person(viewer: Viewer, person: Person) -> bool:
     """Return whether the viewer may edit residents at the person's home or second home."""
     if viewer.can("people.edit", person.place_path):
         return True
-    return queries.second_homes(person).filter(viewer.build_scope_filter("people.edit", "path")).exists()
+    return queries.list_second_homes(person).filter(viewer.build_scope_filter("people.edit", "path")).exists()
 
 
 def reveal_phone(person: Person, viewer: Viewer, now: datetime) -> str:
     """Log the access and return a person's number; refuse if there is none or consent to calls was withdrawn."""
     name = {"name": person.name}
-    need(bool(person.phone), _("%(name)s没有留电话。可以联系家庭成员，或者上门。") % name)
-    need(
-        not queries.took_back(person, Purpose.CONTACT, now=now),
+    require(bool(person.phone), _("%(name)s没有留电话。可以联系家庭成员，或者上门。") % name)
+    require(
+        not queries.has_withdrawn_consent(person, Purpose.CONTACT, now=now),
         _("%(name)s已撤回电话联系的授权，号码不显示。本人重新同意后，请先登记授权。") % name,
     )
-    log_look([person.uuid], field="phone", purpose=gettext_noop("打电话联系"), viewer=viewer, now=now)
+    log_person_access([person.uuid], field="phone", purpose=gettext_noop("打电话联系"), viewer=viewer, now=now)
     return person.phone
 
 

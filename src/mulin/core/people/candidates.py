@@ -4,47 +4,47 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from mulin.core.people.matching import Known, Listed, Said, door_of, keys
+from mulin.core.people.matching import ImportedListIndex, PersonInRow, RegisteredPerson, get_door_path, list_lookup_keys
 
 
-class Candidates:
+class CandidateIndex:
     """An index of registered people by the values that a row of an imported list may give.
 
     A care home, or a building in a list without doors, has hundreds of people at one door. A row can match
-    a person of another name only if that person is not on the list and shares one of its `_likenesses`.
+    a person of another name only if that person is not on the list and shares one of its `_list_similarity_keys`.
     """
 
-    def __init__(self, listed: Listed) -> None:
+    def __init__(self, listed: ImportedListIndex) -> None:
         self._listed = listed
-        self._found: dict[str, tuple[Known, ...]] = {}  # nearly all hold one: half the memory of lists
-        self._behind: dict[str, list[Known]] = {}
+        self._found: dict[str, tuple[RegisteredPerson, ...]] = {}  # nearly all hold one: half the memory of lists
+        self._behind: dict[str, list[RegisteredPerson]] = {}
         # Made for a door when a row first names it: a short list would else pay for the whole street.
         self._unlisted: dict[str, dict[str, list[int]]] = {}  # by door and likeness, positions in `_behind`
 
-    def add(self, one: Known) -> None:
+    def add(self, one: RegisteredPerson) -> None:
         """Add a registered person to the index."""
-        for key in keys(one):
+        for key in list_lookup_keys(one):
             self._found[key] = (*self._found.get(key, ()), one)
-        if door := door_of(one.path):
+        if door := get_door_path(one.path):
             self._behind.setdefault(door, []).append(one)
             if door in self._unlisted:
                 self._index_unlisted_person(door, len(self._behind[door]) - 1)
 
-    def list_at_door(self, door: str) -> Sequence[Known]:
+    def list_at_door(self, door: str) -> Sequence[RegisteredPerson]:
         """Return the people at a door, in the order they were added."""
         return self._behind.get(door, ())
 
-    def list_by_number(self, number: str) -> Sequence[Known]:
+    def list_by_number(self, number: str) -> Sequence[RegisteredPerson]:
         """Return the people who have this list number."""
         return self._found.get(number, ())
 
-    def list_candidates(self, said: Said) -> list[Known]:
+    def list_candidates(self, said: PersonInRow) -> list[RegisteredPerson]:
         """Return the people an imported row may match: namesakes first, then people of another name."""
-        found = [one for key in keys(said) for one in self._found.get(key, ())]
+        found = [one for key in list_lookup_keys(said) for one in self._found.get(key, ())]
         namesakes = [one for one in found if one.name == said.name]
         return list(dict.fromkeys((*namesakes, *self._list_similar_housemates(said), *found)))
 
-    def _list_similar_housemates(self, said: Said) -> list[Known]:
+    def _list_similar_housemates(self, said: PersonInRow) -> list[RegisteredPerson]:
         door, there = said.path, self.list_at_door(said.path)
         if there and door not in self._unlisted:
             self._unlisted[door] = {}
@@ -53,22 +53,22 @@ class Candidates:
         index = self._unlisted.get(door)
         if not index:
             return []
-        positions = {position for likeness in _likenesses(said) for position in index.get(likeness, ())}
+        positions = {position for likeness in _list_similarity_keys(said) for position in index.get(likeness, ())}
         return [there[position] for position in sorted(positions)]
 
     def _index_unlisted_person(self, door: str, position: int) -> None:
         one = self._behind[door][position]
         if not self._listed.has_name(one):
-            for likeness in _likenesses(one):
+            for likeness in _list_similarity_keys(one):
                 self._unlisted[door].setdefault(likeness, []).append(position)
 
 
-def _likenesses(one: Said | Known) -> Iterator[str]:
+def _list_similarity_keys(one: PersonInRow | RegisteredPerson) -> Iterator[str]:
     """Yield the keys of which two differently named people at one door must share one to match.
 
     That is the number; year and telephone; or one of the two with the name, whole or without one of its characters.
 
-    >>> list(_likenesses(Said("王芳", "BG/GH/3/201/", 1944)))
+    >>> list(_list_similarity_keys(PersonInRow("王芳", "BG/GH/3/201/", 1944)))
     ['1944/ 王芳', '1944/ 芳', '1944/ 王']
     """
     if one.number:

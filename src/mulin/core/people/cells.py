@@ -7,13 +7,13 @@ from datetime import date, datetime
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.people.ages import compute_age
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import community_path
-from mulin.core.places.table import Doors
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import get_community_path
+from mulin.core.places.table import HomeAddressFormatter
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Cell, Link
 
 
@@ -33,8 +33,8 @@ def build_visit_cell(at: datetime | None, today: date) -> Cell:
     """Return a table cell that shows how long ago the last visit was, and its date."""
     if at is None:
         return Cell(_("无走访记录"), style="soft", value="")
-    day = local_day(at)
-    return Cell(describe_days_ago((today - day).days), note=short_day(day, today), value=day)
+    day = to_local_date(at)
+    return Cell(describe_days_ago((today - day).days), note=format_short_date(day, today), value=day)
 
 
 def get_home_url(place: Place) -> str:
@@ -45,5 +45,5 @@ def get_home_url(place: Place) -> str:
 
 def build_visit_link(place: Place) -> Link:
     """Return the link to record a visit (记走访), with the community and door filled in."""
-    where = {"community": community_path(place.path), "door": Doors().format_address(place)}
+    where = {"community": get_community_path(place.path), "door": HomeAddressFormatter().format_address(place)}
     return Link(_("记走访"), reverse("diary:note", query=where), "pencil-line")

@@ -10,14 +10,14 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import date, datetime
 
-from mulin.core.people.ages import find_last_birth_date
-from mulin.core.records.days import local_day
+from mulin.core.people.ages import compute_latest_birth_date
+from mulin.core.records.days import to_local_date
 
-CHILD = 14  # years; under it the guardian agrees (Personal Information Protection Law, article 31)
+CONSENT_AGE = 14  # years; under it the guardian agrees (Personal Information Protection Law, article 31)
 
 
 @dataclass(frozen=True)
-class Agreed:
+class GivenConsent:
     """A dated consent; `given_by` names the delegate who gave it on the person's behalf."""
 
     purpose: str
@@ -28,7 +28,7 @@ class Agreed:
 
 
 @dataclass(frozen=True)
-class Entrusted:
+class DelegationTerms:
     """A delegate's authority to act for a person: its purposes and its dates (both inclusive)."""
 
     delegate: str
@@ -43,34 +43,34 @@ class Entrusted:
 
 
 @dataclass(frozen=True)
-class Facts:
+class ConsentFacts:
     """A person's birth data, consents and delegations, as the consent rules need them."""
 
     birth_year: int | None = None
-    agreed: tuple[Agreed, ...] = ()
-    entrusted: tuple[Entrusted, ...] = ()
+    agreed: tuple[GivenConsent, ...] = ()
+    entrusted: tuple[DelegationTerms, ...] = ()
     birth_date: date | None = None
 
 
-def is_child(birth_year: int | None, day: date, birth_date: date | None = None) -> bool:
+def may_be_under_14(birth_year: int | None, day: date, birth_date: date | None = None) -> bool:
     """Return whether a person may be under 14; without a birth date, all of the 14th birthday's year counts.
 
-    >>> is_child(2012, date(2026, 12, 31)), is_child(2011, date(2026, 1, 1)), is_child(None, date(2026, 1, 1))
+    >>> may_be_under_14(2012, date(2026, 12, 31)), may_be_under_14(2011, date(2026, 1, 1)), may_be_under_14(None, date(2026, 1, 1))
     (True, False, False)
     """
     if birth_date:
-        return birth_date > find_last_birth_date(CHILD, day)
-    return birth_year is not None and day.year - birth_year <= CHILD
+        return birth_date > compute_latest_birth_date(CONSENT_AGE, day)
+    return birth_year is not None and day.year - birth_year <= CONSENT_AGE
 
 
-def may_answer_for(person: Facts, delegate: str, purpose: str, day: date) -> bool:
+def may_act_as_delegate(person: ConsentFacts, delegate: str, purpose: str, day: date) -> bool:
     """Return whether a delegate may act for the person for a purpose on a day."""
     return any(trust.covers(delegate, purpose, day) for trust in person.entrusted)
 
 
-def allowed(person: Facts, purpose: str, subject: str, now: datetime) -> bool:
+def has_valid_consent(person: ConsentFacts, purpose: str, subject: str, now: datetime) -> bool:
     """Return whether the person's consent to a purpose and subject is valid now."""
-    child = is_child(person.birth_year, local_day(now), person.birth_date)
+    child = may_be_under_14(person.birth_year, to_local_date(now), person.birth_date)
     for yes in person.agreed:
         if yes.purpose != purpose or yes.subject not in {"", subject} or yes.given_at > now:
             continue
@@ -78,14 +78,14 @@ def allowed(person: Facts, purpose: str, subject: str, now: datetime) -> bool:
             continue
         if yes.given_by:
             # The delegation must have been valid on the day of the consent; it may have ended since.
-            if may_answer_for(person, yes.given_by, purpose, local_day(yes.given_at)):
+            if may_act_as_delegate(person, yes.given_by, purpose, to_local_date(yes.given_at)):
                 return True
         elif not child:
             return True
     return False
 
 
-def taken_back(person: Facts, purpose: str, subject: str, now: datetime) -> bool:
+def is_consent_withdrawn(person: ConsentFacts, purpose: str, subject: str, now: datetime) -> bool:
     """Return whether the person withdrew consent to a purpose and has no valid consent to it left.
 
     This is for processing that rests on another legal ground (calling back a person who made a report),
@@ -98,4 +98,4 @@ def taken_back(person: Facts, purpose: str, subject: str, now: datetime) -> bool
         and yes.withdrawn_at <= now
         for yes in person.agreed
     )
-    return withdrawn and not allowed(person, purpose, subject, now)
+    return withdrawn and not has_valid_consent(person, purpose, subject, now)

@@ -10,87 +10,93 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people import actions, queries, which
-from mulin.core.people.forms import ConsentForm, DelegationForm, WithdrawalForm
+from mulin.core.people.forms import ConsentForm, ConsentWithdrawalForm, DelegationForm
 from mulin.core.people.models import Delegation, Person
-from mulin.core.people.record_desk import build_subject, get_person
-from mulin.core.records.days import local_day
+from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, serve_action
 
 
-@page(verb="people.edit", post=True)
-def agree(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb="people.edit", post=True)
+def add_consent(request: Request, uuid: UUID) -> HttpResponse:
     """Show and process the form that records a resident's consent."""
-    person, now = get_person(request.viewer, uuid, "people.edit"), timezone.now()
+    person, now = get_person_or_404(request.viewer, uuid, "people.edit"), timezone.now()
     rows = person.delegations_given.select_related("delegate").order_by("pk")
 
     def run(form: ConsentForm) -> None:
         data = form.cleaned_data
         given_by = Person.objects.get(uuid=data["given_by"]) if data["given_by"] else None
-        actions.give_consent(person=person, by=request.viewer, now=now, **{**data, "given_by": given_by})
+        actions.record_consent(person=person, by=request.viewer, now=now, **{**data, "given_by": given_by})
 
     note = _("本人随时可以撤回。")
-    if queries.is_child(person, now=now):
+    if queries.needs_guardian_consent(person, now=now):
         note = _("可能未满十四周岁：须由监护人同意。请先把监护人登记为委托代办人。")
     form = partial(ConsentForm, delegates=[(str(row.delegate.uuid), row.delegate.name) for row in rows])
     action = Action(_("登记授权同意"), run, form, note=note, success=_("已登记授权同意。"))
-    return serve_action(request, build_subject(person), action)
+    return serve_action(request, build_person_page_subject(person), action)
 
 
-@page(verb="people.edit", post=True)
-def withdraw(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb="people.edit", post=True)
+def revoke_consent(request: Request, uuid: UUID) -> HttpResponse:
     """Show and process the form that withdraws a consent, for one subject or a whole purpose."""
-    person = get_person(request.viewer, uuid, "people.edit")
+    person = get_person_or_404(request.viewer, uuid, "people.edit")
 
-    def run(form: WithdrawalForm) -> None:
+    def run(form: ConsentWithdrawalForm) -> None:
         purpose, subject = form.cleaned_data["purpose"], form.cleaned_data["subject"] or None
         actions.withdraw_consent(person=person, purpose=purpose, subject=subject, by=request.viewer, now=timezone.now())
 
     action = Action(
         _("撤回授权"),
         run,
-        partial(WithdrawalForm, initial={name: request.GET.get(name, "") for name in ("purpose", "subject")}),
+        partial(ConsentWithdrawalForm, initial={name: request.GET.get(name, "") for name in ("purpose", "subject")}),
         note=_("依据这项授权的公开、联系或登记立即停止。本人以后可以重新同意。"),
         success=_("已撤回，从现在起不再使用。"),
     )
-    return serve_action(request, build_subject(person), action)
+    return serve_action(request, build_person_page_subject(person), action)
 
 
-@page(verb="people.edit", post=True)
-def entrust(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb="people.edit", post=True)
+def add_delegation(request: Request, uuid: UUID) -> HttpResponse:
     """Show and process the form that records who may act for a resident."""
     viewer, now = request.viewer, timezone.now()
-    person = get_person(viewer, uuid, "people.edit")
+    person = get_person_or_404(viewer, uuid, "people.edit")
 
     def run(form: DelegationForm) -> None:
         data = form.cleaned_data
         typed = f"{data['delegate']} {data['delegate_door']}".strip()
-        named = queries.written(typed, viewer)[1]
-        like = named or list(queries.search(typed, viewer=viewer)[: which.MOST + 1])
-        delegate = which.settle(form, "delegate", like, sure=bool(named)) if like else queries.meant(typed, viewer)
+        named = queries.find_people_by_typed_name(typed, viewer)[1]
+        like = named or list(queries.search_people(typed, viewer=viewer)[: which.MOST + 1])
+        delegate = (
+            which.resolve_person_or_ask(form, "delegate", like, sure=bool(named))
+            if like
+            else queries.get_person_by_typed_name(typed, viewer)
+        )
         terms = {name: data[name] for name in ("purposes", "starts_on", "ends_on")}
-        actions.delegate(principal=person, delegate=delegate, by=viewer, now=now, **terms)
+        actions.create_delegation(principal=person, delegate=delegate, by=viewer, now=now, **terms)
 
     action = Action(
         _("登记委托代办"),
         run,
-        partial(DelegationForm, initial={"starts_on": local_day(now)}),
+        partial(DelegationForm, initial={"starts_on": to_local_date(now)}),
         note=_("受托人须已有居民档案，只能代办勾选的事。委托随时可以终止。"),
         success=_("已登记委托代办。"),
     )
-    return serve_action(request, build_subject(person), action)
+    return serve_action(request, build_person_page_subject(person), action)
 
 
-@page(verb="people.edit", post=True)
-def end_trust(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb="people.edit", post=True)
+def terminate_delegation(request: Request, uuid: UUID) -> HttpResponse:
     """Show and process the form that ends a delegation today."""
-    row = gate.get(Delegation.objects.select_related("principal__place", "delegate"), request.viewer, "read", uuid=uuid)
-    gate.need(request.viewer, "people.edit", row.principal)
+    row = gate.get_visible_or_404(
+        Delegation.objects.select_related("principal__place", "delegate"), request.viewer, "read", uuid=uuid
+    )
+    gate.require_permission(request.viewer, "people.edit", row.principal)
     action = Action(
         _("终止委托"),
         lambda _form: actions.end_delegation(delegation=row, by=request.viewer, now=timezone.now()),
         note=_("%(name)s的代办到今天为止，已经代办的事仍然有效。") % {"name": row.delegate.name},
         success=_("委托到今天为止。"),
     )
-    return serve_action(request, build_subject(row.principal), action)
+    return serve_action(request, build_person_page_subject(row.principal), action)

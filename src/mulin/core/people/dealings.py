@@ -34,7 +34,7 @@ ICONS = dict(zip(Topic, ("inbox", "hand-heart", "megaphone", "users-round", "fil
 
 
 @dataclass(frozen=True)
-class Dealing:
+class HistoryItem:
     """One item in a resident's history: its time, type, text, current status and link.
 
     `stands` is the status in words that can be read out. `slip` is the register number for which a receipt
@@ -54,16 +54,16 @@ class Dealing:
     private: bool = False
 
 
-Source = Callable[[Person, Viewer, int], Iterable[Dealing]]
-_SOURCES: Registry[str, tuple[Source, Topic]] = Registry()
+HistorySource = Callable[[Person, Viewer, int], Iterable[HistoryItem]]
+_SOURCES: Registry[str, tuple[HistorySource, Topic]] = Registry()
 
 
-def register(name: str, source: Source, topic: Topic = Topic.OTHER) -> None:
+def register(name: str, source: HistorySource, topic: Topic = Topic.OTHER) -> None:
     """Register an app's function that returns a person's latest history items for a viewer, newest first."""
     _SOURCES.add(name, (source, topic))
 
 
-def latest(person: Person, viewer: Viewer, most: int, topic: str = "") -> list[Dealing]:
+def list_person_history(person: Person, viewer: Viewer, most: int, topic: str = "") -> list[HistoryItem]:
     """Return a person's latest history items from all apps, or of one topic, newest first."""
     parts = [
         [replace(one, icon=one.icon or ICONS[its]) for one in source(person, viewer, most)]

@@ -16,7 +16,7 @@ from django.db.models import Q, QuerySet
 
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people import life_events, merging
-from mulin.core.people.life_events import Departing, Gone, Link, Undoing
+from mulin.core.people.life_events import DepartureContext, DepartureUndoContext, OnDeparture, PersonLink
 from mulin.core.people.models import Departure, Person, Vacancy
 
 STEPS, NOTES, NEWS = "steps", "notes", "news"
@@ -27,40 +27,45 @@ def has_died(person: Person) -> bool:
     return Departure.objects.filter(person=person, died=True).exists()
 
 
-def list_consequences(person: Person, now: datetime) -> list[str]:
+def list_departure_consequences(person: Person, now: datetime) -> list[str]:
     """Return sentences for staff that say what would end if the person's departure were recorded."""
-    parts = life_events.list_parts().values()
+    parts = life_events.list_life_event_handlers().values()
     return list(dict.fromkeys(line for part in parts if part.preview for line in part.preview(person, now)))
 
 
-def end_links(person: Person, *, by: Viewer, now: datetime, died: bool = False) -> None:
+def run_departure_handlers(person: Person, *, by: Viewer, now: datetime, died: bool = False) -> None:
     """End everything in every app that still runs for a departed person, and record how to undo it."""
     departure = Departure.objects.create(person=person, died=died, noted_at=now)
     done = {}
-    for name, part in life_events.list_parts().items():
+    for name, part in life_events.list_life_event_handlers().items():
         if part.end is not None:
-            work = _begin(person, died=died, by=by, now=now)
+            work = _build_departure_context(person, died=died, by=by, now=now)
             part.end(work)
             for vacancy in work.vacancies:
                 vacancy.departure = departure
             Vacancy.objects.bulk_create(work.vacancies)
-            news = [(_tell(people, text, now), undone, subject) for people, text, undone, subject in work.news]
+            news = [
+                (_notify_affected_people(people, text, now), undone, subject)
+                for people, text, undone, subject in work.news
+            ]
             if work.steps or work.notes or news:
                 done[name] = {STEPS: work.steps, NOTES: work.notes, NEWS: news}
-    _store(departure, done)
+    _save_undo_steps(departure, done)
 
 
-def _begin(person: Person, *, died: bool, by: Viewer, now: datetime, quiet: bool = False) -> Departing:
+def _build_departure_context(
+    person: Person, *, died: bool, by: Viewer, now: datetime, quiet: bool = False
+) -> DepartureContext:
     assert person.left_on is not None  # noqa: S101 - only called for somebody who is gone
-    return Departing(person, person.left_on, died, by, now, quiet=quiet)
+    return DepartureContext(person, person.left_on, died, by, now, quiet=quiet)
 
 
-def _store(departure: Departure, done: dict[str, Any]) -> None:
+def _save_undo_steps(departure: Departure, done: dict[str, Any]) -> None:
     departure.done = json.dumps(done, ensure_ascii=False)
     departure.save(update_fields=["done"])
 
 
-def _tell(people: list[Person], text: str, now: datetime) -> str:
+def _notify_affected_people(people: list[Person], text: str, now: datetime) -> str:
     about = f"BD-{uuid4().hex[:12].upper()}"
     for messenger in life_events.list_messengers():
         messenger.tell(people, about, text, now)
@@ -72,15 +77,15 @@ def correct_departure(person: Person, *, died: bool, by: Viewer, now: datetime) 
     rows = list(Departure.objects.filter(person=person).order_by("pk"))
     for departure in rows:
         done = json.loads(departure.done)
-        for name, part in life_events.list_parts().items():
+        for name, part in life_events.list_life_event_handlers().items():
             if part.dated and part.end is not None and name in done:
-                merging.undo(done[name][STEPS])
-                work = _begin(person, died=departure.died, by=by, now=now, quiet=True)
+                merging.undo_recorded_steps(done[name][STEPS])
+                work = _build_departure_context(person, died=departure.died, by=by, now=now, quiet=True)
                 part.end(work)
                 done[name][STEPS] = work.steps
-        _store(departure, done)
+        _save_undo_steps(departure, done)
     if not rows or (died and not any(row.died for row in rows)):
-        end_links(person, died=died, by=by, now=now)
+        run_departure_handlers(person, died=died, by=by, now=now)
 
 
 def undo_departures(rows: QuerySet[Departure], *, by: Viewer, now: datetime, mistake: bool = True) -> list[str]:
@@ -93,11 +98,13 @@ def undo_departures(rows: QuerySet[Departure], *, by: Viewer, now: datetime, mis
     # Newest first, because each departure's steps hold the values that the one before left.
     for departure in rows.order_by("-pk"):
         done = json.loads(departure.done)
-        for name, part in life_events.list_parts().items():
+        for name, part in life_events.list_life_event_handlers().items():
             if name not in done or not (mistake or part.returns):
                 continue
-            work = Undoing(departure.noted_at, done[name][NOTES], done[name][STEPS], by, now, said, mistake)
-            (part.undo or Undoing.put_back)(work)
+            work = DepartureUndoContext(
+                departure.noted_at, done[name][NOTES], done[name][STEPS], by, now, said, mistake
+            )
+            (part.undo or DepartureUndoContext.put_back)(work)
             for about, undone, subject in done[name][NEWS]:
                 for messenger in life_events.list_messengers():
                     # Only people who had already received the first notice are told that it no longer holds.
@@ -115,25 +122,25 @@ def record_return(people: Iterable[Person], *, by: Viewer, now: datetime) -> Non
     undo_departures(Departure.objects.filter(person__in=list(people)), by=by, now=now, mistake=False)
 
 
-def find_overdue(link: Link, now: datetime) -> QuerySet[Any] | None:
+def find_unended_rows(link: PersonLink, now: datetime) -> QuerySet[Any] | None:
     """Return a link's rows that are still active although their person has gone; None if they need not end."""
-    if link.running is None or link.died is not Gone.ENDS:
+    if link.running is None or link.died is not OnDeparture.ENDS:
         return None
     gone = Q(**{f"{link.column}__left_on__isnull": False, f"{link.column}__merged_into": None})
-    if link.left is not Gone.ENDS:
+    if link.left is not OnDeparture.ENDS:
         gone &= Q(**{f"{link.column}__in": Departure.objects.filter(died=True).values("person")})
     return link.running(now).filter(gone)
 
 
-def catch_up(*, now: datetime) -> None:
+def end_rows_of_departed_people(*, now: datetime) -> None:
     """End rows still active for departed people: left by an older version, or begun after the departure."""
     keys: set[int] = set()
-    for part in life_events.list_parts().values():
+    for part in life_events.list_life_event_handlers().values():
         for link in part.links if part.end else ():
-            if (rows := find_overdue(link, now)) is not None:
+            if (rows := find_unended_rows(link, now)) is not None:
                 keys.update(rows.values_list(link.column, flat=True))
     for key in sorted(keys):
         with transaction.atomic():
             person = Person.objects.select_for_update(no_key=True).filter(pk=key, left_on__isnull=False).first()
             if person is not None:
-                end_links(person, died=has_died(person), by=SYSTEM, now=now)
+                run_departure_handlers(person, died=has_died(person), by=SYSTEM, now=now)

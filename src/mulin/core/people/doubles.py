@@ -10,14 +10,14 @@ from django.db.models import Exists, OuterRef, Q
 
 from mulin.core.gate import Viewer
 from mulin.core.people.models import SENSITIVE, Different, IdentityNumber, Person
-from mulin.core.people.phone import digits
-from mulin.core.people.sensitive import in_batches
+from mulin.core.people.phone import extract_phone_digits
+from mulin.core.people.sensitive import split_into_batches
 from mulin.core.places.models import Kind
 
 MOST = 50  # pairs shown at a time
 
 
-class _Record(NamedTuple):
+class _PersonRow(NamedTuple):
     name: str
     pk: int
     year: int | None
@@ -26,15 +26,15 @@ class _Record(NamedTuple):
     kind: str
 
 
-def doubles(viewer: Viewer) -> list[tuple[Person, Person]]:
+def list_duplicate_pairs(viewer: Viewer) -> list[tuple[Person, Person]]:
     """Return likely duplicate pairs that the viewer may merge, without those marked as different people.
 
     Pairs with the same identity number come first, then the same telephone, then the same door. In each
     pair the older record comes first.
     """
     different = set(Different.objects.values_list("one", "other"))
-    numbered = list(_pairs_by_number(viewer))
-    alike = _without_two_numbers([pair for pair in _pairs(viewer) if pair[1:] not in different])
+    numbered = list(_list_pairs_by_identity_number(viewer))
+    alike = _exclude_pairs_with_two_numbers([pair for pair in _list_pairs_by_name(viewer) if pair[1:] not in different])
     pairs = [*(pair for pair in numbered if pair[1:] not in different), *alike]
     pairs.sort(key=lambda pair: pair[0])  # those who fit equally well stay in the order of their names
     keys = [key for pair in pairs[:MOST] for key in pair[1:]]
@@ -42,7 +42,7 @@ def doubles(viewer: Viewer) -> list[tuple[Person, Person]]:
     return [(people[one], people[other]) for _weight, one, other in pairs[:MOST]]
 
 
-def _pairs_by_number(viewer: Viewer) -> Iterator[tuple[int, int, int]]:
+def _list_pairs_by_identity_number(viewer: Viewer) -> Iterator[tuple[int, int, int]]:
     """Yield pairs of records that have the same identity number, whatever their names."""
     mine = (viewer.build_scope_filter(verb, "person__place_path") for verb in (SENSITIVE, "people.edit"))
     rows = IdentityNumber.objects.filter(*mine, person__merged_into=None)
@@ -53,18 +53,18 @@ def _pairs_by_number(viewer: Viewer) -> Iterator[tuple[int, int, int]]:
             yield -1, one, other
 
 
-def _without_two_numbers(pairs: list[tuple[int, int, int]]) -> list[tuple[int, int, int]]:
+def _exclude_pairs_with_two_numbers(pairs: list[tuple[int, int, int]]) -> list[tuple[int, int, int]]:
     """Drop pairs in which both records have an identity number, since the numbers decide those."""
     keys = list({key for pair in pairs for key in pair[1:]})
     numbered = {
         key
-        for some in in_batches(keys)
+        for some in split_into_batches(keys)
         for key in IdentityNumber.objects.filter(person__in=some).values_list("person", flat=True)
     }
     return [pair for pair in pairs if not numbered.issuperset(pair[1:])]
 
 
-def _pairs(viewer: Viewer) -> Iterator[tuple[int, int, int]]:
+def _list_pairs_by_name(viewer: Viewer) -> Iterator[tuple[int, int, int]]:
     same = Q(birth_year=OuterRef("birth_year")) | Q(phone=OuterRef("phone")) & ~Q(phone="")
     others = Person.objects.filter(same, name_key=OuterRef("name_key")).exclude(pk=OuterRef("pk"))
     found = (
@@ -73,13 +73,13 @@ def _pairs(viewer: Viewer) -> Iterator[tuple[int, int, int]]:
         .order_by("name_key", "pk")
     )
     rows = found.values_list("name_key", "pk", "birth_year", "phone", "place", "place__kind")
-    for _name, people in groupby((_Record(*row) for row in rows), key=lambda record: record.name):
+    for _name, people in groupby((_PersonRow(*row) for row in rows), key=lambda record: record.name):
         for one, other in combinations(people, 2):
-            if (weight := _alike(one, other)) is not None:
+            if (weight := _rank_duplicate_likelihood(one, other)) is not None:
                 yield weight, one.pk, other.pk
 
 
-def _alike(one: _Record, other: _Record) -> int | None:
+def _rank_duplicate_likelihood(one: _PersonRow, other: _PersonRow) -> int | None:
     """Rank how likely two namesakes are one person: 0 is most likely, None is not a duplicate.
 
     Namesakes with different doors and different telephones are not duplicates: many people share a name
@@ -87,7 +87,7 @@ def _alike(one: _Record, other: _Record) -> int | None:
     """
     if one.year and other.year and one.year != other.year:
         return None
-    numbers = {digits(one.phone), digits(other.phone)} - {""}
+    numbers = {extract_phone_digits(one.phone), extract_phone_digits(other.phone)} - {""}
     if one.phone and other.phone and len(numbers) == 1:
         return 0
     at_doors = one.kind == other.kind == Kind.DOOR

@@ -22,7 +22,7 @@ FILE_HEAD = len(_MAGIC) + 16  # bytes, with the name of the key
 
 
 @dataclass(frozen=True, repr=False)
-class Key:
+class DerivedKey:
     """The keys derived from one secret: a name stored with each row, a cipher, and an HMAC key for matching."""
 
     name: str
@@ -35,28 +35,28 @@ class Key:
 
 
 @lru_cache(maxsize=8)
-def _derive(secret: str) -> Key:
+def _derive_key(secret: str) -> DerivedKey:
     raw = HKDF(SHA256(), length=72, salt=None, info=b"mulin identity numbers").derive(secret.encode())
-    return Key(raw[:8].hex(), ChaCha20Poly1305(raw[8:40]), raw[40:])
+    return DerivedKey(raw[:8].hex(), ChaCha20Poly1305(raw[8:40]), raw[40:])
 
 
-def list_keys() -> list[Key]:
+def list_encryption_keys() -> list[DerivedKey]:
     """Return the current encryption key, followed by the former ones."""
-    return [_derive(str(secret)) for secret in (settings.SECRET_KEY, *settings.SECRET_KEY_FALLBACKS)]
+    return [_derive_key(str(secret)) for secret in (settings.SECRET_KEY, *settings.SECRET_KEY_FALLBACKS)]
 
 
-def encrypt(row: IdentityNumber, number: str) -> IdentityNumber:
+def encrypt_identity_number(row: IdentityNumber, number: str) -> IdentityNumber:
     """Encrypt an identity number into its row with the current key; the caller saves."""
-    key, nonce = list_keys()[0], os.urandom(NONCE)
+    key, nonce = list_encryption_keys()[0], os.urandom(NONCE)
     # The row's uuid is the associated data, so the ciphertext cannot be decrypted in another row.
     row.ciphertext = base64.b64encode(nonce + key.cipher.encrypt(nonce, number.encode(), row.uuid.bytes)).decode()
     row.mac, row.under_key = key.hash(number), key.name
     return row
 
 
-def decrypt(row: IdentityNumber) -> str | None:
+def decrypt_identity_number(row: IdentityNumber) -> str | None:
     """Decrypt an identity number without permission check or log; None if the key is lost or the row altered."""
-    key = next((key for key in list_keys() if key.name == row.under_key), None)
+    key = next((key for key in list_encryption_keys() if key.name == row.under_key), None)
     if key is None:
         return None
     try:
@@ -68,15 +68,15 @@ def decrypt(row: IdentityNumber) -> str | None:
 
 def encrypt_file(data: bytes) -> bytes:
     """Encrypt the contents of a file that may hold identity numbers."""
-    key, nonce = list_keys()[0], os.urandom(NONCE)
+    key, nonce = list_encryption_keys()[0], os.urandom(NONCE)
     return _MAGIC + key.name.encode() + nonce + key.cipher.encrypt(nonce, data, _MAGIC)
 
 
-def check_file_key(head: bytes) -> Key | None:
+def find_file_key(head: bytes) -> DerivedKey | None:
     """Return the key named in a file's header; None for an old unencrypted file, OSError if the key is lost."""
     if not head.startswith(_MAGIC):
         return None
-    for key in list_keys():
+    for key in list_encryption_keys():
         if head[len(_MAGIC) : FILE_HEAD] == key.name.encode():
             return key
     raise OSError("The file was encrypted under another secret key")
@@ -84,7 +84,7 @@ def check_file_key(head: bytes) -> Key | None:
 
 def decrypt_file(data: bytes) -> bytes:
     """Decrypt the output of `encrypt_file`; raise OSError if its key is lost or the data was altered."""
-    if (key := check_file_key(data[:FILE_HEAD])) is None:
+    if (key := find_file_key(data[:FILE_HEAD])) is None:
         return data
     try:
         return key.cipher.decrypt(data[FILE_HEAD : FILE_HEAD + NONCE], data[FILE_HEAD + NONCE :], _MAGIC)

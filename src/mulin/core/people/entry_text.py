@@ -7,14 +7,14 @@ from collections.abc import Callable, Iterable
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 from mulin.core.registry import DeprecatedList, Registry
 
 KIND = "rights"
 LIST_KIND = "people"
 LIST_TITLE = gettext_noop("居民登记")
 
-_TELL: dict[str, Callable[[], str]] = {
+_SENTENCES: dict[str, Callable[[], str]] = {
     "rights.asked": lambda: _("有人申请查、改或删自己的资料"),
     "rights.given": lambda: _("把资料副本交给了本人"),
     "rights.corrected": lambda: _("照本人说的改了资料"),
@@ -35,12 +35,12 @@ def register_name_lookup(name: str, lookup: Callable[[Iterable[str]], dict[str, 
 named_by = DeprecatedList(register_name_lookup)
 
 
-def names(refs: Iterable[str]) -> dict[str, str]:
+def get_actor_names(refs: Iterable[str]) -> dict[str, str]:
     """Return the names of staff members by their actor references."""
     wanted = set(refs)
     return {ref: name for known in _name_lookups.values() for ref, name in known(wanted).items()} if wanted else {}
 
 
-def tell(line: Line) -> tuple[str, str]:
+def describe_people_entry(line: EntryData) -> tuple[str, str]:
     """Return the sentence for a data request or merge entry, with an empty detail text."""
-    return _TELL[line.verb](), ""
+    return _SENTENCES[line.verb](), ""

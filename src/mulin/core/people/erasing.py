@@ -14,31 +14,33 @@ from django.db import transaction
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Holding
+from mulin.core.people.personal_data import ErasureResult, PersonalDataStore
 from mulin.core.records import vacuum
 
 
 @dataclass(frozen=True)
-class Forgotten:
+class AppErasureResult:
     """The result of erasing a person from one registered store of personal data."""
 
-    holding: Holding
-    done: Done
+    holding: PersonalDataStore
+    done: ErasureResult
 
 
-def forget(*, person: Person, by: Viewer, now: datetime) -> list[Forgotten]:
+def erase_person(*, person: Person, by: Viewer, now: datetime) -> list[AppErasureResult]:
     """Erase a person in every app in one transaction, then clean the search index and the database file.
 
     An app may refuse: a staff member, for instance, must be released from their roles first.
     """
     with transaction.atomic():
         row = Person.records.select_for_update().get(pk=person.pk)
-        hers = personal_data.records_of(row)
+        hers = personal_data.list_records_of_person(row)
         done = [
-            Forgotten(part, personal_data.together(part.erase(one, by, now) for one in reversed(hers)))
-            for part in sorted(personal_data.every(), key=lambda p: p.rank)
+            AppErasureResult(
+                part, personal_data.sum_erasure_results(part.erase(one, by, now) for one in reversed(hers))
+            )
+            for part in sorted(personal_data.list_personal_data_stores(), key=lambda p: p.rank)
         ]
-        vacuum.clean_indexes()
+        vacuum.optimize_fts_tables()
         # Deleted rows leave traces in the database file, which can be cleaned only after the commit.
-        transaction.on_commit(vacuum.clean_file, robust=True)
+        transaction.on_commit(vacuum.checkpoint_database_wal, robust=True)
     return done

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import groupby
 
-from mulin.core.places.normal import as_walked
+from mulin.core.places.normal import build_natural_sort_key
 
 WIDEST = 6  # doors side by side; a wider building gets several tables
 MOST_ON_A_FLOOR = 30  # 145 is rather house 145 than door 45 of the first floor
@@ -17,37 +17,41 @@ Column = tuple[str, int]  # entrance, and position on the floor
 
 
 @dataclass(frozen=True)
-class Wing:
+class FloorPlanWing:
     """One table of a building chart; `units` are its entrances and widths, and "" is a gap in a floor."""
 
     units: list[tuple[str, int]]
     floors: list[tuple[int, list[str]]]
 
 
-def arrange_doors(codes: Iterable[str], *, has_floors: bool) -> tuple[list[Wing], list[str]]:
+def arrange_doors_by_floor(codes: Iterable[str], *, has_floors: bool) -> tuple[list[FloorPlanWing], list[str]]:
     """Return a building's wings, top floor first, and a sorted list of the doors whose floor is unknown.
 
     No door is made up: a floor without a registered door is left out. Where most doors tell no floor, the rest are
     taken for house numbers too.
 
-    >>> arrange_doors(["101", "102", "202", "门卫"], has_floors=True)
+    >>> arrange_doors_by_floor(["101", "102", "202", "门卫"], has_floors=True)
     ([Wing(units=[('', 2)], floors=[(2, ['', '202']), (1, ['101', '102'])])], ['门卫'])
-    >>> arrange_doors(["101", "9", "10"], has_floors=True)
+    >>> arrange_doors_by_floor(["101", "9", "10"], has_floors=True)
     ([], ['9', '10', '101'])
     """
-    ordered = sorted(codes, key=as_walked)
+    ordered = sorted(codes, key=build_natural_sort_key)
     placed: dict[tuple[Column, int], str] = {}
     for code in ordered if has_floors else ():
         if (found := _FLAT.fullmatch(code)) and 0 < int(found["position"]) <= MOST_ON_A_FLOOR:
             placed[(found["unit"] or "", int(found["position"])), int(found["floor"])] = code
     if 2 * len(placed) < len(ordered):
         return [], ordered
-    columns = sorted({column for column, _floor in placed}, key=lambda column: (as_walked(column[0]), column[1]))
+    columns = sorted(
+        {column for column, _floor in placed}, key=lambda column: (build_natural_sort_key(column[0]), column[1])
+    )
     wings = []
     for part in _split_columns(columns):
         floors = sorted({floor for column, floor in placed if column in part}, reverse=True)
         units = [(unit, len(list(same))) for unit, same in groupby(part, key=lambda column: column[0])]
-        wings.append(Wing(units, [(floor, [placed.get((one, floor), "") for one in part]) for floor in floors]))
+        wings.append(
+            FloorPlanWing(units, [(floor, [placed.get((one, floor), "") for one in part]) for floor in floors])
+        )
     known = set(placed.values())
     return wings, [code for code in ordered if code not in known]
 

@@ -9,12 +9,12 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.fields import DayField, PhoneField, TokenField, YearField
 from mulin.core.people import which
-from mulin.core.people.actions.delegations import ENTRUSTABLE
-from mulin.core.people.actions.rights import FIELDS, LONGEST, Wrong
+from mulin.core.people.actions.delegations import DELEGABLE_PURPOSES
+from mulin.core.people.actions.rights import FIELDS, LONGEST, Correction
 from mulin.core.people.models import DataRequest, Purpose
 from mulin.core.places.fields import DoorField
 from mulin.core.places.models import Place
-from mulin.core.places.queries import communities
+from mulin.core.places.queries import list_communities
 
 
 class PersonForm(forms.Form):
@@ -49,7 +49,7 @@ class EditPersonForm(PersonForm):
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
 
-class LeftForm(forms.Form):
+class DepartureForm(forms.Form):
     """The form that records when a resident moved away or died."""
 
     on = DayField(label=_("迁出或去世日期"))
@@ -69,10 +69,10 @@ class LeftForm(forms.Form):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["to"].queryset = communities()  # type: ignore[attr-defined]
+        self.fields["to"].queryset = list_communities()  # type: ignore[attr-defined]
 
 
-class BackForm(forms.Form):
+class ResidentReturnForm(forms.Form):
     """The form for the new address of a resident who has moved back."""
 
     community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=_("请选一个"))
@@ -81,7 +81,7 @@ class BackForm(forms.Form):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["community"].queryset = communities()  # type: ignore[attr-defined]
+        self.fields["community"].queryset = list_communities()  # type: ignore[attr-defined]
 
 
 class ConsentForm(forms.Form):
@@ -97,7 +97,7 @@ class ConsentForm(forms.Form):
         self.fields["given_by"].choices = [("", _("本人")), *delegates]  # type: ignore[attr-defined]
 
 
-class WithdrawalForm(forms.Form):
+class ConsentWithdrawalForm(forms.Form):
     """The form that selects the consent to withdraw."""
 
     purpose = forms.ChoiceField(label=_("授权内容"), choices=Purpose.choices)
@@ -113,12 +113,14 @@ class DelegationForm(forms.Form):
     delegate_door = forms.CharField(
         label=_("受托人门牌"), required=False, max_length=40, help_text=_("同名的人要写门牌")
     )
-    purposes = forms.MultipleChoiceField(label=_("委托事项"), choices=ENTRUSTABLE, widget=forms.CheckboxSelectMultiple)
+    purposes = forms.MultipleChoiceField(
+        label=_("委托事项"), choices=DELEGABLE_PURPOSES, widget=forms.CheckboxSelectMultiple
+    )
     starts_on = DayField(label=_("开始日期"))
     ends_on = DayField(label=_("结束日期"), required=False)
 
 
-class AskForm(forms.Form):
+class DataRequestForm(forms.Form):
     """The form for a data subject request at the counter: who came, and how identity was proved."""
 
     kind = forms.CharField(widget=forms.HiddenInput, max_length=12)
@@ -136,12 +138,12 @@ class AskForm(forms.Form):
         self.fields["kind"].initial = kind
         self.fields["delegate"].choices = [("", _("本人")), *delegates]  # type: ignore[attr-defined]
 
-    def wrong(self) -> Wrong | None:
+    def wrong(self) -> Correction | None:
         """Return None: only the correction forms describe a correction."""
         return None
 
 
-class WhatIsWrong(forms.Form):
+class CorrectionFieldsForm(forms.Form):
     """The fields of a correction request: the item, its current value and its right value."""
 
     field = forms.ChoiceField(label=_("哪一项不对"), choices=FIELDS)
@@ -150,19 +152,19 @@ class WhatIsWrong(forms.Form):
         label=_("应该是"), max_length=300, help_text=_("出生年份写四位数字；住址像 3-201 这样写")
     )
 
-    def wrong(self) -> Wrong | None:
+    def wrong(self) -> Correction | None:
         """Return the requested correction from the cleaned data."""
         data = self.cleaned_data
-        return Wrong(data["field"], data["wrong_text"], data["right_text"])
+        return Correction(data["field"], data["wrong_text"], data["right_text"])
 
 
-class AskCorrectionForm(WhatIsWrong, AskForm):
+class CorrectionRequestForm(CorrectionFieldsForm, DataRequestForm):
     """The form for a request at the counter to correct personal data."""
 
     field_order = ("kind", "key", "field", "wrong_text", "right_text", "proof", "delegate", "channel")
 
 
-class OwnCorrectionForm(WhatIsWrong):
+class OwnCorrectionForm(CorrectionFieldsForm):
     """The form with which a signed-in resident asks for a correction of their own data."""
 
     key = TokenField()
@@ -175,7 +177,7 @@ class OwnErasureForm(forms.Form):
     note = forms.CharField(label=_("还想说什么"), required=False, max_length=LONGEST)
 
 
-class RefuseForm(forms.Form):
+class RequestRefusalForm(forms.Form):
     """The form for the reason why a data subject request is refused."""
 
     reason = forms.CharField(
@@ -186,7 +188,7 @@ class RefuseForm(forms.Form):
     )
 
 
-class EraseForm(forms.Form):
+class ErasureConfirmationForm(forms.Form):
     """The confirmation that the resident was told what will be erased and what will be kept."""
 
     heard = forms.BooleanField(label=_("上面的都念给本人听了，本人要删"))

@@ -13,15 +13,15 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import gettext_noop
 
 from mulin.core import gate
-from mulin.core.exports import Disclosure, uuids_in
+from mulin.core.exports import Disclosure, iter_column_uuids
 from mulin.core.fields import PhoneField
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people import actions, guests
 from mulin.core.people.calling import build_call_cell
-from mulin.core.people.list_desk import list_resident_views
+from mulin.core.people.list_desk import list_resident_tabs
 from mulin.core.people.models import Person
-from mulin.core.people.record_desk import build_subject, get_person
-from mulin.core.records.days import local_day
+from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, Cell, Column, Export, Listing, SearchFilter, serve_action, serve_list
 
 
@@ -39,41 +39,43 @@ def _build_name_cell(guest: Person) -> Cell:
     return Cell(guest.name, reverse("people:person", args=[guest.uuid]), tags=tags)
 
 
-@page(verb="people.read")
-def list_guests(request: Request) -> HttpResponse:
+@declare_page_access(verb="people.read")
+def show_guest_list(request: Request) -> HttpResponse:
     """List the people who take part without being residents, newest first."""
     viewer = request.viewer
-    rows = gate.visible(guests.list_guests(), viewer, "list").annotate(has_namesake=guests.has_namesake())
+    rows = gate.filter_visible(guests.list_guests(), viewer, "list").annotate(
+        has_namesake=guests.build_namesake_subquery()
+    )
     listing = Listing(
         title=_("来宾"),
         subtitle=_("没有居民登记，不计入居民人数和各种名单。"),
         rows=rows.select_related("place").order_by("-pk"),
-        views=list_resident_views(viewer),
+        views=list_resident_tabs(viewer),
         filters=[SearchFilter(_("姓名"), ["name"])],
         columns=[
             Column(_("姓名"), _build_name_cell, sort="name_key"),
             Column(_("登记的社区"), lambda guest: guest.place.title),
-            Column(_("登记时间"), lambda guest: local_day(guest.added_at), sort="added_at"),
+            Column(_("登记时间"), lambda guest: to_local_date(guest.added_at), sort="added_at"),
             Column(_("电话"), lambda guest: build_call_cell(guest, viewer), exported=False),
         ],
-        export=Export(lambda found: Disclosure(uuids_in(found, "uuid"), "name", gettext_noop("导出来宾名单"))),
+        export=Export(lambda found: Disclosure(iter_column_uuids(found, "uuid"), "name", gettext_noop("导出来宾名单"))),
         empty=_("还没有来宾。替没有居民登记的人报名活动时，会自动登记。"),
     )
     return serve_list(request, listing)
 
 
-@page(verb="people.edit", post=True)
+@declare_page_access(verb="people.edit", post=True)
 def edit_guest(request: Request, uuid: UUID) -> HttpResponse:
     """Edit a guest's name or telephone number."""
-    guest = get_person(request.viewer, uuid, "people.edit", guests=True)
+    guest = get_person_or_404(request.viewer, uuid, "people.edit", guests=True)
     if not guest.guest:
         raise Http404
 
     def run(form: GuestForm) -> None:
         data = form.cleaned_data
         said = {"name": data["name"], "phone": "" if data["no_phone"] else data["phone"] or None}
-        actions.edit_person(person=guest, based_on=data["based_on"], by=request.viewer, now=timezone.now(), **said)
+        actions.update_person(person=guest, based_on=data["based_on"], by=request.viewer, now=timezone.now(), **said)
 
-    form = partial(GuestForm, initial={"name": guest.name, "based_on": actions.person_version(guest)})
+    form = partial(GuestForm, initial={"name": guest.name, "based_on": actions.compute_person_version(guest)})
     action = Action(_("编辑档案"), run, form, note=_("来宾只留姓名和电话，不公开。"), button=_("保存"))
-    return serve_action(request, build_subject(guest), action)
+    return serve_action(request, build_person_page_subject(guest), action)

@@ -18,12 +18,12 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from mulin.core.people import phone as phones
 from mulin.core.people import queries
 from mulin.core.people.models import Different, Person
-from mulin.core.places.actions import clean_name
+from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key
-from mulin.core.places.queries import community_path
+from mulin.core.places.normal import build_name_key
+from mulin.core.places.queries import get_community_path
 from mulin.core.registry import Registry
-from mulin.core.typed import plain
+from mulin.core.typed import normalize_input
 
 LONGEST_NAME = 120
 _NUMBER = re.compile(r"\+?\d[\d -]{5,}\d")
@@ -43,53 +43,68 @@ def register_namesake_check(name: str, find_keys: Callable[[], QuerySet[Any, Any
 
 
 @dataclass(frozen=True)
-class Guest:
+class GuestDetails:
     """The name and telephone of a non-resident who has no record yet."""
 
     name: str
     phone: str = ""
 
 
-def split_phone(typed: str) -> tuple[str, str]:
+def split_name_and_phone(typed: str) -> tuple[str, str]:
     """Split typed text into a name and the telephone number it contains, if any.
 
-    >>> split_phone("马兰 138 0000 1234"), split_phone("王桂芳 3-201")
+    >>> split_name_and_phone("马兰 138 0000 1234"), split_name_and_phone("王桂芳 3-201")
     (('马兰', '138 0000 1234'), ('王桂芳 3-201', ''))
     """
-    text = plain(typed)
+    text = normalize_input(typed)
     for found in _NUMBER.finditer(text):
-        if phones.is_one(found[0]):
+        if phones.looks_like_phone_number(found[0]):
             return f"{text[: found.start()]} {text[found.end() :]}".strip(_AROUND), found[0]
     return typed, ""
 
 
-def find_or_make_guest(*, name: str, place_path: str, now: datetime, phone: str = "") -> Person:
+def get_or_create_guest(*, name: str, place_path: str, now: datetime, phone: str = "") -> Person:
     """Return the person with this name and telephone, creating a guest in that community if there is none.
 
     A resident with that name and number matches, and so does the resident into whom such a guest was
     merged. A name without a number identifies nobody, so it always creates a guest. An invalid number is
     refused.
     """
-    kept, number = clean_name(name, LONGEST_NAME), phones.clean(phone)
-    path = community_path(place_path) or place_path
+    kept, number = clean_place_name(name, LONGEST_NAME), phones.clean_phone_number(phone)
+    path = get_community_path(place_path) or place_path
     with transaction.atomic():
         Place.objects.select_for_update(no_key=True).get(path=path)  # two counters, one guest
-        known = _find_by_phone(kept, number, path) if number else None
-        return known or make_guest(name=kept, phone=number, place_path=path, now=now)
+        known = _find_by_name_and_phone(kept, number, path) if number else None
+        return known or create_guest(name=kept, phone=number, place_path=path, now=now)
 
 
-def make_guest(*, name: str, place_path: str, now: datetime, phone: str = "") -> Person:
+def create_guest(*, name: str, place_path: str, now: datetime, phone: str = "") -> Person:
     """Create a guest in a community without looking for an existing record, as for self-reported details."""
-    kept, number = clean_name(name, LONGEST_NAME), phones.clean(phone)
-    place = Place.objects.get(path=community_path(place_path) or place_path)
+    kept, number = clean_place_name(name, LONGEST_NAME), phones.clean_phone_number(phone)
+    place = Place.objects.get(path=get_community_path(place_path) or place_path)
     return Person.records.create(
-        guest=True, name=kept, name_key=name_key(kept), phone=number, place=place, place_path=place.path, added_at=now
+        guest=True,
+        name=kept,
+        name_key=build_name_key(kept),
+        phone=number,
+        place=place,
+        place_path=place.path,
+        added_at=now,
     )
 
 
-def _find_by_phone(name: str, number: str, path: str) -> Person | None:
-    rows = Person.records.filter(name_key=name_key(name)).exclude(phone="").select_related("merged_into").order_by("pk")
-    found = dict.fromkeys(row.merged_into or row for row in rows if phones.digits(row.phone) == phones.digits(number))
+def _find_by_name_and_phone(name: str, number: str, path: str) -> Person | None:
+    rows = (
+        Person.records.filter(name_key=build_name_key(name))
+        .exclude(phone="")
+        .select_related("merged_into")
+        .order_by("pk")
+    )
+    found = dict.fromkeys(
+        row.merged_into or row
+        for row in rows
+        if phones.extract_phone_digits(row.phone) == phones.extract_phone_digits(number)
+    )
     residents = [one for one in found if not one.guest and one.left_on is None]
     if len(residents) == 1:
         return residents[0]
@@ -98,10 +113,10 @@ def _find_by_phone(name: str, number: str, path: str) -> Person | None:
 
 def find_named_resident(typed: str, within: str) -> tuple[str, Person | None]:
     """Parse a name, perhaps with a door, and return the name and the one matching resident, or None."""
-    name, door = re.fullmatch(r"(\D*)(.*)", plain(typed), re.DOTALL).groups()  # type: ignore[union-attr]
+    name, door = re.fullmatch(r"(\D*)(.*)", normalize_input(typed), re.DOTALL).groups()  # type: ignore[union-attr]
     name = name.strip(_AROUND)
-    found = list(queries.same_name(name, within)) if name else []
-    found = queries.narrow_by_home(found, door.strip(_AROUND)) if door else found
+    found = list(queries.list_residents_by_name(name, within)) if name else []
+    found = queries.narrow_namesakes(found, door.strip(_AROUND)) if door else found
     return name or typed, found[0] if len(found) == 1 else None
 
 
@@ -117,23 +132,23 @@ def exclude_active(rows: QuerySet[Person], since: datetime) -> QuerySet[Person]:
     return rows
 
 
-def list_possible_residents() -> QuerySet[Person]:
+def list_guests_with_namesakes() -> QuerySet[Person]:
     """Return the guests who have a resident's name, except those that an app asks staff about itself."""
-    rows = list_guests().filter(has_namesake())
+    rows = list_guests().filter(build_namesake_subquery())
     for find_keys in _namesake_checks.values():
         rows = rows.exclude(pk__in=find_keys())
     return rows
 
 
-def find_namesakes(guest: Person) -> QuerySet[Person]:
+def list_resident_namesakes(guest: Person) -> QuerySet[Person]:
     """Return the residents of a guest's community with the same name, unless marked as different people."""
     rows = Person.objects.filter(name_key=guest.name_key, place_path__startswith=guest.place_path, left_on=None)
     rows = rows.exclude(pk__in=Different.objects.filter(one=guest).values("other"))
     return rows.exclude(pk__in=Different.objects.filter(other=guest).values("one")).order_by("place_path", "pk")
 
 
-def has_namesake() -> Exists:
-    """Return an `Exists` expression for a guest queryset: whether `find_namesakes` would find anybody."""
+def build_namesake_subquery() -> Exists:
+    """Return an `Exists` expression for a guest queryset: whether `list_resident_namesakes` would find anybody."""
     guest = OuterRef(OuterRef("pk"))
     apart = Different.objects.filter(Q(one=guest, other=OuterRef("pk")) | Q(one=OuterRef("pk"), other=guest))
     alike = Person.objects.filter(name_key=OuterRef("name_key"), place_path__startswith=OuterRef("place_path"))

@@ -12,13 +12,13 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Handover, HandoverSubject, Person
-from mulin.core.places.normal import tidy
-from mulin.core.refusals import at_most, need
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.refusals import require, require_max_length
 
 _INSERT = "INSERT INTO people_handoversubject (handover_id, person_id) VALUES (%s, %s)"
 
 
-def log_handover(
+def log_data_handover(
     people: Iterable[Person], *, recipient: str, purpose: str, columns: Iterable[str], viewer: Viewer, now: datetime
 ) -> Handover | None:
     """Record that these columns about these people were given to another body; None if there are no people.
@@ -26,9 +26,12 @@ def log_handover(
     Each of them can read the recipient, purpose and columns. The caller has already checked that the viewer
     may see them.
     """
-    recipient, purpose = at_most(tidy(recipient), 120), at_most(tidy(purpose), 200)
-    need(recipient, _("请写明这份表交给哪个单位。"))
-    need(purpose, _("请写明这份表的用途。"))
+    recipient, purpose = (
+        require_max_length(collapse_whitespace(recipient), 120),
+        require_max_length(collapse_whitespace(purpose), 200),
+    )
+    require(recipient, _("请写明这份表交给哪个单位。"))
+    require(purpose, _("请写明这份表的用途。"))
     keys = list(dict.fromkeys(person.pk for person in people))
     if not keys:
         return None
@@ -46,7 +49,7 @@ def log_handover(
     return row
 
 
-def list_handovers(person: Person) -> QuerySet[Handover]:
+def list_data_handovers(person: Person) -> QuerySet[Handover]:
     """Return the handovers of data to other bodies that included a person, newest first."""
     hers = HandoverSubject.objects.filter(person=person).values("handover")
     return Handover.objects.filter(pk__in=hers).order_by("-made_at", "-pk")

@@ -12,64 +12,66 @@ from django.db.models import QuerySet
 from mulin.core.gate import Viewer
 from mulin.core.people import encryption
 from mulin.core.people.models import SENSITIVE, IdentityNumber, Person
-from mulin.core.people.sensitive import admit, in_batches
+from mulin.core.people.sensitive import authorize_sensitive_read, split_into_batches
 
-AT_ONCE = 2000  # numbers encrypted anew in one transaction
+BATCH_SIZE = 2000  # numbers encrypted anew in one transaction
 
 
-def read_numbers(people: Iterable[Person], *, viewer: Viewer, purpose: str, now: datetime) -> dict[int, str | None]:
+def read_identity_numbers(
+    people: Iterable[Person], *, viewer: Viewer, purpose: str, now: datetime
+) -> dict[int, str | None]:
     """Return decrypted identity numbers by person's primary key, logging the access for each person.
 
     People who have none, or whom the viewer may not see, are left out. None stands for a number whose key
     is lost.
     """
-    allowed = admit(people, field="identity", purpose=purpose, viewer=viewer, now=now)
+    allowed = authorize_sensitive_read(people, field="identity", purpose=purpose, viewer=viewer, now=now)
     return {
-        row.person_id: encryption.decrypt(row)
-        for some in in_batches([person.pk for person in allowed])
+        row.person_id: encryption.decrypt_identity_number(row)
+        for some in split_into_batches([person.pk for person in allowed])
         for row in IdentityNumber.objects.filter(person__in=some).defer("mac", "recorded_at", "recorded_by")
     }
 
 
-def match_numbers(numbers: Iterable[str], *, viewer: Viewer) -> dict[str, list[int]]:
+def find_people_by_identity_numbers(numbers: Iterable[str], *, viewer: Viewer) -> dict[str, list[int]]:
     """Return, for each identity number, the primary keys of the viewer's residents who have it.
 
     Numbers are in the form that `read_identity_number` returns. People who have left are found too.
     Nothing is decrypted or logged: the caller logs what it goes on to show.
     """
-    keys = encryption.list_keys()
+    keys = encryption.list_encryption_keys()
     hashes = {key.hash(number): number for number in numbers for key in keys}
     rows = IdentityNumber.objects.filter(
         viewer.build_scope_filter(SENSITIVE, "person__place_path"), person__merged_into=None
     )
     found = defaultdict(list)
-    for some in in_batches(list(hashes)):
+    for some in split_into_batches(list(hashes)):
         for mac, person in rows.filter(mac__in=some).order_by("person").values_list("mac", "person"):
             found[hashes[mac]].append(person)
     return dict(found)
 
 
-def list_unreadable() -> QuerySet[IdentityNumber]:
+def list_undecryptable_numbers() -> QuerySet[IdentityNumber]:
     """Return the identity number rows whose encryption key is neither the current nor a former one."""
-    return IdentityNumber.objects.exclude(under_key__in=[key.name for key in encryption.list_keys()])
+    return IdentityNumber.objects.exclude(under_key__in=[key.name for key in encryption.list_encryption_keys()])
 
 
-def list_under_former_keys() -> QuerySet[IdentityNumber]:
+def list_numbers_under_old_keys() -> QuerySet[IdentityNumber]:
     """Return the identity number rows that still need a key from `MULIN_SECRET_KEY_FALLBACKS`."""
-    present, *former = (key.name for key in encryption.list_keys())
+    present, *former = (key.name for key in encryption.list_encryption_keys())
     return IdentityNumber.objects.filter(under_key__in=[name for name in former if name != present])
 
 
-def renew_encryption() -> int:
+def reencrypt_identity_numbers() -> int:
     """Re-encrypt a batch of identity numbers with the current key and return how many; run periodically."""
-    if not list_under_former_keys().exists():
+    if not list_numbers_under_old_keys().exists():
         return 0
     with transaction.atomic():
-        rows = list(list_under_former_keys().select_for_update().order_by("pk")[:AT_ONCE])
+        rows = list(list_numbers_under_old_keys().select_for_update().order_by("pk")[:BATCH_SIZE])
         for row in rows:
-            if (number := encryption.decrypt(row)) is None:
+            if (number := encryption.decrypt_identity_number(row)) is None:
                 row.under_key = ""  # damaged: shown as unreadable, and not tried again
             else:
-                encryption.encrypt(row, number)
+                encryption.encrypt_identity_number(row, number)
         IdentityNumber.objects.bulk_update(rows, ["ciphertext", "mac", "under_key"], batch_size=200)
     return len(rows)

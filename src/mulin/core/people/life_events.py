@@ -1,7 +1,7 @@
 """Declarations of what each foreign key to a person does on a departure, a death, an undo or a merge.
 
 A package declares its foreign keys in its own `life_events.py`, which is imported at start. The
-architecture test fails for a foreign key to a person that no `Link` names. `departures.py` runs the
+architecture test fails for a foreign key to a person that no `PersonLink` names. `departures.py` runs the
 handlers; `merging.py` carries out merges.
 """
 
@@ -16,13 +16,13 @@ from typing import Any, Protocol
 from django.db.models import QuerySet
 
 from mulin.core.gate import Viewer
-from mulin.core.labels import stored_label
+from mulin.core.labels import get_stored_label
 from mulin.core.people import merging
 from mulin.core.people.models import Person, Vacancy
 from mulin.core.registry import Registry
 
 
-class Gone(Enum):
+class OnDeparture(Enum):
     """The effect on a row when its person moves away or dies."""
 
     STAYS = auto()  # it is history, or somebody has to decide about it
@@ -30,15 +30,15 @@ class Gone(Enum):
     ENDS = auto()
 
 
-class Back(Enum):
+class OnUndo(Enum):
     """The effect on a row when its person's departure is undone as a mistake."""
 
     UNTOUCHED = auto()
     RESTORED = auto()
 
 
-class Merged(Enum):
-    """The effect on a row when its person is merged into another; the app's `merging.Part` applies it."""
+class OnMerge(Enum):
+    """The effect on a row when its person is merged into another; the app's `merging.MergeRules` applies it."""
 
     MOVES = auto()
     ONE = auto()  # it moves, and of two of a kind one is left or the merge is refused
@@ -46,7 +46,7 @@ class Merged(Enum):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Link:
+class PersonLink:
     """The declared behaviour of one foreign key to a person, `app.Model.field`.
 
     `running` returns all rows that are active at a given time. `mulin verify` reports those of a departed
@@ -54,10 +54,10 @@ class Link:
     """
 
     key: str
-    left: Gone
-    died: Gone
-    back: Back
-    merged: Merged
+    left: OnDeparture
+    died: OnDeparture
+    back: OnUndo
+    merged: OnMerge
     why: str
     running: Callable[[datetime], QuerySet[Any]] | None = None
     once: tuple[str, ...] = ()
@@ -68,26 +68,32 @@ class Link:
         return self.key.rpartition(".")[2]
 
 
-def stays(key: str, why: str, merged: Merged = Merged.MOVES) -> Link:
+def build_unchanged_link(key: str, why: str, merged: OnMerge = OnMerge.MOVES) -> PersonLink:
     """Declare a foreign key to a person whose rows a departure does not change."""
-    return Link(key=key, left=Gone.STAYS, died=Gone.STAYS, back=Back.UNTOUCHED, merged=merged, why=why)
+    return PersonLink(
+        key=key, left=OnDeparture.STAYS, died=OnDeparture.STAYS, back=OnUndo.UNTOUCHED, merged=merged, why=why
+    )
 
 
-def rests(key: str, why: str, merged: Merged = Merged.MOVES) -> Link:
+def build_dormant_link(key: str, why: str, merged: OnMerge = OnMerge.MOVES) -> PersonLink:
     """Declare a foreign key whose rows are ignored while the person is gone, as its queries check `left_on`."""
-    return Link(key=key, left=Gone.RESTS, died=Gone.RESTS, back=Back.UNTOUCHED, merged=merged, why=why)
+    return PersonLink(
+        key=key, left=OnDeparture.RESTS, died=OnDeparture.RESTS, back=OnUndo.UNTOUCHED, merged=merged, why=why
+    )
 
 
-def ends(
+def build_ending_link(
     key: str,
     why: str,
     running: Callable[[datetime], QuerySet[Any]],
-    merged: Merged = Merged.MOVES,
+    merged: OnMerge = OnMerge.MOVES,
     once: tuple[str, ...] = (),
-) -> Link:
+) -> PersonLink:
     """Declare a foreign key whose rows end on a move or death, and are restored if that was a mistake."""
-    gone = Gone.ENDS
-    return Link(key=key, left=gone, died=gone, back=Back.RESTORED, merged=merged, why=why, running=running, once=once)
+    gone = OnDeparture.ENDS
+    return PersonLink(
+        key=key, left=gone, died=gone, back=OnUndo.RESTORED, merged=merged, why=why, running=running, once=once
+    )
 
 
 class Messenger(Protocol):
@@ -101,7 +107,7 @@ class Messenger(Protocol):
 
 
 @dataclass
-class Departing:
+class DepartureContext:
     """The context given to an app's departure handler; all that is done through it can be undone.
 
     With `quiet` only the date or cause is being corrected: nobody is notified or given a task again.
@@ -113,14 +119,14 @@ class Departing:
     by: Viewer
     now: datetime
     quiet: bool = False
-    steps: list[merging.Step] = field(default_factory=list)
+    steps: list[merging.UndoStep] = field(default_factory=list)
     notes: list[Any] = field(default_factory=list)
     news: list[tuple[list[Person], str, str, str]] = field(default_factory=list)
     vacancies: list[Vacancy] = field(default_factory=list)
 
     def update_rows(self, rows: QuerySet[Any], **values: Any) -> None:
         """Update rows and record their old values, which an undo restores unless they changed again."""
-        merging.change(self.steps, rows, values)
+        merging.update_with_undo(self.steps, rows, values)
 
     def add_undo_note(self, note: Any) -> None:
         """Store keys and states, as JSON and without names, for the app's own undo handler."""
@@ -150,7 +156,7 @@ class Departing:
 
 
 @dataclass
-class Undoing:
+class DepartureUndoContext:
     """The context given to an app's handler when a departure is undone.
 
     `since` is when the departure was recorded, and `notes` are the stored undo notes. The handler adds to
@@ -159,7 +165,7 @@ class Undoing:
 
     since: datetime
     notes: list[Any]
-    steps: list[merging.Step]
+    steps: list[merging.UndoStep]
     by: Viewer
     now: datetime
     said: list[str]
@@ -169,14 +175,14 @@ class Undoing:
     def exclude_from_restore(self, rows: QuerySet[Any]) -> None:
         """Exclude these rows from being restored."""
         for label, _name, _new, changed in self.steps:
-            if label == stored_label(rows.model):
+            if label == get_stored_label(rows.model):
                 for _old, keys in changed:
                     left_out = set(rows.filter(pk__in=keys).values_list("pk", flat=True))
                     keys[:] = [key for key in keys if key not in left_out]
 
     def put_back(self) -> None:
         """Restore the rows that the departure handler updated; the default for an app without an `undo`."""
-        merging.undo(self.steps)
+        merging.undo_recorded_steps(self.steps)
 
     def add_warning(self, sentence: str) -> None:
         """Add a warning for the worker about something that could not be restored."""
@@ -184,7 +190,7 @@ class Undoing:
 
 
 @dataclass(frozen=True)
-class Part:
+class LifeEventHandlers:
     """One app's foreign keys to a person, and its handlers for a departure.
 
     `end` must be safe to run again. What a handler of `PersonLeft` ends needs no `end`; `undo` runs before
@@ -193,26 +199,26 @@ class Part:
     `preview` names what would end, for the worker who is about to record a departure.
     """
 
-    links: tuple[Link, ...]
-    end: Callable[[Departing], None] | None = None
-    undo: Callable[[Undoing], None] | None = None
+    links: tuple[PersonLink, ...]
+    end: Callable[[DepartureContext], None] | None = None
+    undo: Callable[[DepartureUndoContext], None] | None = None
     dated: bool = False
     returns: bool = False
     preview: Callable[[Person, datetime], Iterable[str]] | None = None
 
 
-_parts: Registry[str, Part] = Registry()
+_parts: Registry[str, LifeEventHandlers] = Registry()
 _messengers: Registry[str, Messenger] = Registry()
 
 
-def register(name: str, part: Part) -> None:
+def register(name: str, part: LifeEventHandlers) -> None:
     """Register an app's departure handlers; the name is stored with each departure and must never change."""
     _parts.add(name, part)
 
 
-def declare(name: str, *links: Link) -> None:
+def register_person_links(name: str, *links: PersonLink) -> None:
     """Register an app's foreign keys to a person, for an app that needs no departure handlers."""
-    register(name, Part(links))
+    register(name, LifeEventHandlers(links))
 
 
 def register_messenger(name: str, messenger: Messenger) -> None:
@@ -225,12 +231,12 @@ def list_messengers() -> list[Messenger]:
     return list(_messengers.values())
 
 
-def list_parts() -> dict[str, Part]:
+def list_life_event_handlers() -> dict[str, LifeEventHandlers]:
     """Return every app's departure handlers by name, core first."""
     return dict(_parts)
 
 
-def list_links() -> Iterator[Link]:
+def list_person_links() -> Iterator[PersonLink]:
     """Return every declared foreign key to a person."""
     return (link for part in _parts.values() for link in part.links)
 

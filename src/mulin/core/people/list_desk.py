@@ -11,19 +11,19 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop, pgettext
 
-from mulin.core.exports import Disclosure, uuids_in
+from mulin.core.exports import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people import profile
 from mulin.core.people.badges import Badge, list_badges
 from mulin.core.people.calling import build_call_cell
 from mulin.core.people.cells import build_visit_cell, describe_age, get_home_url
 from mulin.core.people.list_query import ResidentQuery
 from mulin.core.people.models import SENSITIVE, Person
-from mulin.core.people.table import people_table
-from mulin.core.places.queries import communities, communities_for, community_path
-from mulin.core.practices.state import get_switches
-from mulin.core.records.days import local_day
+from mulin.core.people.table import build_resident_export_rows
+from mulin.core.places.queries import get_community_path, list_communities, list_permitted_communities
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import (
     BulkAction,
     Cell,
@@ -31,7 +31,7 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     serve_list,
 )
 
@@ -54,22 +54,22 @@ class ResidentRow:
     badges: list[Badge]
 
 
-def list_resident_views(viewer: Viewer) -> list[ListView]:
+def list_resident_tabs(viewer: Viewer) -> list[ListTab]:
     """Return the tabs shared by the residents' list and its related lists."""
     url = reverse("people:list")
     views = [
-        ListView(_("全部"), url),
-        ListView(_("60 岁及以上"), f"{url}?age=60&age=70&age=80"),
-        ListView(_("80 岁及以上"), f"{url}?age=80"),
-        ListView(_("下月满 80 岁"), f"{url}?birthday=80-next"),
-        *([ListView(_("独居"), f"{url}?mark=alone")] if viewer.can_somewhere(SENSITIVE) else []),
-        ListView(_("迁出或去世"), f"{url}?state={LEFT}"),
+        ListTab(_("全部"), url),
+        ListTab(_("60 岁及以上"), f"{url}?age=60&age=70&age=80"),
+        ListTab(_("80 岁及以上"), f"{url}?age=80"),
+        ListTab(_("下月满 80 岁"), f"{url}?birthday=80-next"),
+        *([ListTab(_("独居"), f"{url}?mark=alone")] if viewer.can_somewhere(SENSITIVE) else []),
+        ListTab(_("迁出或去世"), f"{url}?state={LEFT}"),
     ]
     if viewer.can_somewhere("people.edit"):
         views += [
-            ListView(_("来宾"), reverse("people:guests")),
-            ListView(_("疑似重复"), reverse("people:doubles")),
-            ListView(_("资料申请"), reverse("access:requests")),
+            ListTab(_("来宾"), reverse("people:guests")),
+            ListTab(_("疑似重复"), reverse("people:doubles")),
+            ListTab(_("资料申请"), reverse("access:requests")),
         ]
     return views
 
@@ -79,7 +79,7 @@ def _build_name_cell(row: ResidentRow) -> Cell:
     return Cell(row.person.name, href=reverse("people:person", args=[row.person.uuid]), tags=tags)
 
 
-def _describe_birth(person: Person, today: date) -> str:
+def _describe_age_and_birth(person: Person, today: date) -> str:
     age = describe_age(person, today)
     born = person.birth_date or person.birth_year
     return _("%(age)s（%(year)s）") % {"age": age, "year": born} if age else str(born or "")
@@ -100,8 +100,8 @@ def _build_change_column(heading: str, label: str, url_name: str, viewer: Viewer
     return Column(heading, build_cell, shown=shown, exported=False)
 
 
-def _build_bulk(viewer: Viewer) -> dict[str, BulkAction]:
-    if not viewer.can_somewhere("care.work") or not get_switches().is_enabled_for("care:new_round", viewer):
+def _build_bulk_actions(viewer: Viewer) -> dict[str, BulkAction]:
+    if not viewer.can_somewhere("care.work") or not get_feature_switches().is_enabled_for("care:new_round", viewer):
         return {}
     return {
         kind: BulkAction(label, href=reverse("care:new_round", args=[kind]), icon=icon)
@@ -109,7 +109,7 @@ def _build_bulk(viewer: Viewer) -> dict[str, BulkAction]:
     }
 
 
-def _list_links(viewer: Viewer) -> list[Link]:
+def _list_toolbar_links(viewer: Viewer) -> list[Link]:
     links = {
         "people.edit": Link(pgettext("button", "导入"), reverse("imports:people"), "upload"),
         SENSITIVE: Link(_("标签设置"), reverse("people:mark_kinds"), "wrench"),
@@ -117,11 +117,11 @@ def _list_links(viewer: Viewer) -> list[Link]:
     return [link for verb, link in links.items() if viewer.can_somewhere(verb)]
 
 
-@page(verb="people.read")
-def list_people(request: Request) -> HttpResponse:
+@declare_page_access(verb="people.read")
+def list_residents(request: Request) -> HttpResponse:
     """List the residents, without telephone numbers; the call button (拨打) logs each view of one."""
     viewer, now = request.viewer, timezone.now()
-    asked, today = ResidentQuery(request, now), local_day(now)
+    asked, today = ResidentQuery(request, now), to_local_date(now)
     day, may_edit = asked.selection.day, viewer.can_somewhere("people.edit")
     by_door = any(request.GET.get(name) for name in ("building", "grid"))
     # Marks are logged as seen, so the first page of everybody, which is opened before each search, has none.
@@ -129,14 +129,16 @@ def list_people(request: Request) -> HttpResponse:
     is_lookup = may_edit and bool(request.GET.get("q"))
 
     def prepare(people: list[Person]) -> list[ResidentRow]:
-        names = {place.path: place.title for place in communities()}
+        names = {place.path: place.title for place in list_communities()}
         visits = profile.find_last_visits(people, viewer, now)
         badges = list_badges(people, viewer, now, day) if with_marks else {}
         return [
             ResidentRow(
                 one,
-                names.get(community_path(one.place_path), ""),
-                build_visit_cell(visits.get(one.pk), today) if profile.sees_visits(viewer, one.place_path) else Cell(),
+                names.get(get_community_path(one.place_path), ""),
+                build_visit_cell(visits.get(one.pk), today)
+                if profile.may_see_visits(viewer, one.place_path)
+                else Cell(),
                 badges.get(one.pk, []),
             )
             for one in people
@@ -145,15 +147,15 @@ def list_people(request: Request) -> HttpResponse:
     listing = Listing(
         title=gettext_lazy("居民档案"),
         rows=asked.rows.select_related("place").order_by(*(() if by_door else ("name_key",)), "place_path", "pk"),
-        views=list_resident_views(viewer),
+        views=list_resident_tabs(viewer),
         filters=asked.filters,
         prepare=prepare,
         columns=[
             Column(_("姓名"), _build_name_cell),
             Column(_("性别"), lambda row: row.person.get_sex_display()),
-            Column(_("年龄（出生）"), lambda row: _describe_birth(row.person, day or today), sort="birth_year"),
+            Column(_("年龄（出生）"), lambda row: _describe_age_and_birth(row.person, day or today), sort="birth_year"),
             Column(_("门牌"), lambda row: _build_home_cell(row.person, viewer), sort="place_path"),
-            Column(_("社区"), "community", shown=communities_for(viewer, "people.read").count() > 1),
+            Column(_("社区"), "community", shown=list_permitted_communities(viewer, "people.read").count() > 1),
             asked.grids.build_column(lambda row: row.person.place_path),
             Column(
                 _("标签"), lambda row: Cell(tags=tuple((one.title, one.tone) for one in row.badges)), shown=with_marks
@@ -164,13 +166,14 @@ def list_people(request: Request) -> HttpResponse:
             _build_change_column(_("迁出或去世"), _("迁出登记"), "people:left", viewer, shown=is_lookup),
         ],
         key="uuid",
-        bulk=_build_bulk(viewer),
-        links=_list_links(viewer),
+        bulk=_build_bulk_actions(viewer),
+        links=_list_toolbar_links(viewer),
         primary=Link(_("新增居民"), reverse("people:add"), "plus") if may_edit else "",
         export=None
         if asked.refusal
         else Export(
-            lambda found: Disclosure(uuids_in(found, "uuid"), "resident", gettext_noop("导出居民名单")), people_table
+            lambda found: Disclosure(iter_column_uuids(found, "uuid"), "resident", gettext_noop("导出居民名单")),
+            build_resident_export_rows,
         ),
         empty=_("还没有居民档案。可以导入名单，也可以逐个新增。"),
         per_page=ROWS,

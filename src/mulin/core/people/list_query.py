@@ -12,21 +12,21 @@ from django import forms
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.core.fields import DayField, WholeField
+from mulin.core.fields import DayField, WholeNumberField
 from mulin.core.pages import Request
 from mulin.core.people import facts, queries
-from mulin.core.people.facts import Condition, Reading, Result, Selection
+from mulin.core.people.facts import Condition, FactContext, Selection, SelectionResult
 from mulin.core.people.facts.ages import OLDEST
-from mulin.core.people.facts.marks import list_kinds
-from mulin.core.people.facts.selection import AGE_FROM, AGE_TO, ALSO, DAY, STATE, UNCOUNTED, check_condition
+from mulin.core.people.facts.marks import load_visible_mark_kinds
+from mulin.core.people.facts.selection import AGE_FROM, AGE_TO, ALSO, DAY, STATE, UNCOUNTED, validate_condition
 from mulin.core.people.models import Person
 from mulin.core.places.grid_filters import PARAMETER as GRID
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.list_filters import build_compound_filters
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import as_walked
-from mulin.core.places.queries import communities_for
-from mulin.core.refusals import Refusal, attempt
+from mulin.core.places.normal import build_natural_sort_key
+from mulin.core.places.queries import list_permitted_communities
+from mulin.core.refusals import Refusal, catch_refusal
 from mulin.core.workbench import ChoiceFilter, SearchFilter
 from mulin.core.workbench.action_pages import Text
 from mulin.core.workbench.filters import FieldsFilter, Filter, FilterForm
@@ -36,15 +36,15 @@ MARK = "mark"
 BEFORE_DAY, AFTER_DAY = ("age",), ("birthday", "sex", "hukou", MARK, "last_visit", "lacks", STATE)
 
 
-def _keep(rows: QuerySet[Person], _ticked: list[str]) -> QuerySet[Person]:
+def _leave_rows_unfiltered(rows: QuerySet[Person], _ticked: list[str]) -> QuerySet[Person]:
     """Return the rows unchanged, because the selection has already applied this filter."""
     return rows
 
 
-def _build_day_fields() -> dict[str, forms.Field]:
+def _build_age_and_date_fields() -> dict[str, forms.Field]:
     return {
-        AGE_FROM: WholeField(label=_("最小年龄"), min_value=0, max_value=OLDEST, required=False),
-        AGE_TO: WholeField(label=_("最大年龄"), min_value=0, max_value=OLDEST, required=False),
+        AGE_FROM: WholeNumberField(label=_("最小年龄"), min_value=0, max_value=OLDEST, required=False),
+        AGE_TO: WholeNumberField(label=_("最大年龄"), min_value=0, max_value=OLDEST, required=False),
         DAY: DayField(label=_("算到"), required=False),
     }
 
@@ -56,11 +56,11 @@ class ResidentQuery:
         self.request, self.viewer, self.now = request, request.viewer, now
         self.grids = GridListing(request, READ)
         self.selection, self.result = Selection(), None
-        with attempt() as tried:
+        with catch_refusal() as tried:
             self.selection = Selection.from_query(request.GET)
             self.result = self.selection.run(self.viewer, now)
         self.refusal = tried.refusal
-        self.reading = self.result.reading if self.result else Reading(self.viewer, now)
+        self.reading = self.result.reading if self.result else FactContext(self.viewer, now)
 
     @cached_property
     def rows(self) -> QuerySet[Person]:
@@ -75,7 +75,7 @@ class ResidentQuery:
 
     def _filter_by_search_text(self, rows: QuerySet[Person], text: str) -> QuerySet[Person]:
         gone = self.selection.day is not None or any(one.key == STATE for one in self.selection.conditions)
-        return rows.filter(pk__in=queries.search(text, viewer=self.viewer, gone=gone).order_by().values("pk"))
+        return rows.filter(pk__in=queries.search_people(text, viewer=self.viewer, gone=gone).order_by().values("pk"))
 
     def select_people(self) -> QuerySet[Person]:
         """Return the people in the residents' list with all filters applied."""
@@ -84,7 +84,7 @@ class ResidentQuery:
 
     def count_uncounted(self) -> int:
         """Count the people who fail no condition but lack the data for at least one."""
-        result: Result | None = self.result
+        result: SelectionResult | None = self.result
         if result is None or not FilterForm(self.request.GET, self.filters).is_valid():
             return 0
         text = self.request.GET.get("q", "").strip()
@@ -94,7 +94,7 @@ class ResidentQuery:
         """Return a condition's label and value text; the text is empty if the viewer cannot use it."""
         fact = self._facts.get(condition.key)
         try:
-            checked = check_condition(condition, fact, self.reading)
+            checked = validate_condition(condition, fact, self.reading)
         except Refusal:
             return fact.label if fact and not fact.place_path else _("条件"), ""
         return checked.fact.label, checked.setting
@@ -109,17 +109,25 @@ class ResidentQuery:
         values = dict.fromkeys([*offered, *self.request.GET.getlist(key)])
         words = {value: self._describe_condition(Condition(key, (value,)))[1] for value in values}
         label = self._describe_condition(Condition(key, ()))[0]
-        return ChoiceFilter(key, label, [(value, text) for value, text in words.items() if text], apply=_keep)
+        return ChoiceFilter(
+            key, label, [(value, text) for value, text in words.items() if text], apply=_leave_rows_unfiltered
+        )
 
     def _build_standard_filter(self, key: str) -> ChoiceFilter:
         criterion = self._facts[key].criterion
-        offered = self.reading.load_once(list_kinds) if key == MARK else criterion.offered if criterion else ()
+        offered = (
+            self.reading.load_once(load_visible_mark_kinds) if key == MARK else criterion.offered if criterion else ()
+        )
         return self._build_filter(key, offered)
 
     def _build_also_filter(self) -> ChoiceFilter:
         """Build the "and also" (并且) filter, whose marks must all hold; within other filters any tick suffices."""
         ticked = set(self.request.GET.getlist(MARK)) - {""}
-        marks = [f"{MARK}:{code}" for code in self.reading.load_once(list_kinds) if ticked and code not in ticked]
+        marks = [
+            f"{MARK}:{code}"
+            for code in self.reading.load_once(load_visible_mark_kinds)
+            if ticked and code not in ticked
+        ]
         texts = dict.fromkeys([*marks, *self.request.GET.getlist(ALSO)])
         described = {text: self._describe_condition(Condition.from_text(text)) for text in texts}
         choices = [
@@ -127,21 +135,21 @@ class ResidentQuery:
             for text, (label, words) in described.items()
             if words
         ]
-        return ChoiceFilter(ALSO, _("并且"), choices, apply=_keep)
+        return ChoiceFilter(ALSO, _("并且"), choices, apply=_leave_rows_unfiltered)
 
     def _build_building_filter(self) -> ChoiceFilter:
         """Build the building filter: all buildings if one community is in view, else only the chosen ones."""
         viewer, asked = self.viewer, self.request.GET
-        homes = asked.getlist("community") or [place.path for place in communities_for(viewer, READ)]
+        homes = asked.getlist("community") or [place.path for place in list_permitted_communities(viewer, READ)]
         chosen = Q(path__in=[path for path in asked.getlist("building") if "\0" not in path])
         wanted = chosen | Q(path__startswith=homes[0]) if len(homes) == 1 and "\0" not in homes[0] else chosen
         rows = Place.objects.filter(viewer.build_scope_filter(READ, "path"), wanted, kind=Kind.BUILDING).select_related(
             "parent"
         )
-        buildings = sorted(rows, key=lambda place: as_walked(place.path))
+        buildings = sorted(rows, key=lambda place: build_natural_sort_key(place.path))
         apart = len({place.parent_id for place in buildings}) > 1
         choices = [(one.path, f"{one.parent} {one.title}" if apart and one.parent else one.title) for one in buildings]
-        return ChoiceFilter("building", _("楼栋"), choices, apply=_keep)
+        return ChoiceFilter("building", _("楼栋"), choices, apply=_leave_rows_unfiltered)
 
     def _describe_age_and_date(self, values: dict[str, Any]) -> str:
         ends = values[AGE_FROM], values[AGE_TO]
@@ -157,15 +165,15 @@ class ResidentQuery:
         standard.insert(AFTER_DAY.index(MARK) + 1, self._build_also_filter())
         found: list[Filter] = [
             SearchFilter(_("姓名、首字母、门牌、电话或卡号"), apply=self._filter_by_search_text),
-            *(replace(one, apply=_keep) for one in build_compound_filters(self.viewer, READ)),
-            replace(grid, apply=_keep, count=None) if self.selection.uncounted else grid,
+            *(replace(one, apply=_leave_rows_unfiltered) for one in build_compound_filters(self.viewer, READ)),
+            replace(grid, apply=_leave_rows_unfiltered, count=None) if self.selection.uncounted else grid,
             self._build_building_filter(),
             *map(self._build_standard_filter, BEFORE_DAY),
-            FieldsFilter(_("指定年龄和日期"), _build_day_fields, self._describe_age_and_date),
+            FieldsFilter(_("指定年龄和日期"), _build_age_and_date_fields, self._describe_age_and_date),
             *standard,
         ]
         taken = {name for one in found for name in one.build_fields()}
         found += [self._build_filter(key) for key in self.request.GET if key in self._facts and key not in taken]
         if self.selection.uncounted:
-            found.append(ChoiceFilter(UNCOUNTED, _("只看"), [("1", _("算不进去的人"))], apply=_keep))
+            found.append(ChoiceFilter(UNCOUNTED, _("只看"), [("1", _("算不进去的人"))], apply=_leave_rows_unfiltered))
         return found

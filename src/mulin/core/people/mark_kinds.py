@@ -13,7 +13,7 @@ ALONE, DIBAO, DISABLED, VETERAN, LANDLESS = "alone", "dibao", "disabled", "veter
 _CARE = gettext_noop("居民委员会组织法第十条（关心老年人、残疾人和困难居民）；个人信息保护法第十三条第三项")
 _ASSISTING = gettext_noop("居民委员会组织法第十条（协助街道办事处工作）；个人信息保护法第十三条第三项")
 
-SHIPPED = {
+BUILTIN_KINDS = {
     code: MarkKind(code=code, name=name, purpose=purpose, ground=ground, months=months)
     for code, name, purpose, ground, months in (
         (ALONE, gettext_noop("独居"), gettext_noop("安排探访，高温、寒潮和停水停电时先上门"), _CARE, 12),
@@ -31,20 +31,20 @@ SHIPPED = {
 }
 
 
-def list_kinds_at(paths: Iterable[str]) -> list[MarkKind]:
+def list_mark_kinds_at(paths: Iterable[str]) -> list[MarkKind]:
     """Return the mark kinds in use at, above or below any of these places, built-in ones first; one query."""
     places = set(paths)
     own = MarkKind.objects.filter(approved_at__isnull=False, retired_at=None).order_by("pk")
     near = [one for one in own if any(at.startswith(one.place_path) or one.place_path.startswith(at) for at in places)]
-    return [*SHIPPED.values(), *near]
+    return [*BUILTIN_KINDS.values(), *near]
 
 
-def list_kinds(viewer: Viewer) -> list[MarkKind]:
+def list_visible_mark_kinds(viewer: Viewer) -> list[MarkKind]:
     """Return the mark kinds a viewer works with; none without the permission for sensitive data."""
     paths = [grant.path for grant in viewer.grants if grant.verb == SENSITIVE]
-    return list_kinds_at(paths) if paths else []
+    return list_mark_kinds_at(paths) if paths else []
 
 
-def map_kinds() -> dict[str, MarkKind]:
+def get_mark_kinds_by_code() -> dict[str, MarkKind]:
     """Return every mark kind by code, in one query and without a permission check."""
-    return SHIPPED | {kind.code: kind for kind in MarkKind.objects.order_by("pk")}
+    return BUILTIN_KINDS | {kind.code: kind for kind in MarkKind.objects.order_by("pk")}

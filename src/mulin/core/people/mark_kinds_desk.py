@@ -14,18 +14,18 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
-from mulin.core.fields import WholeField
+from mulin.core.fields import WholeNumberField
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people import entry_text
 from mulin.core.people.actions import mark_kinds as actions
-from mulin.core.people.mark_kinds import list_kinds
+from mulin.core.people.mark_kinds import list_visible_mark_kinds
 from mulin.core.people.models import APPROVE, SENSITIVE, Mark, MarkKind
 from mulin.core.places.models import Kind, Place
 from mulin.core.workbench import Action, Cell, Column, Link, Listing, Record, serve_list, serve_record
 
 
-class ProposalForm(forms.Form):
+class MarkKindProposalForm(forms.Form):
     """The form that proposes a custom mark kind, with its purpose and legal ground for the privacy notice."""
 
     place = forms.ModelChoiceField(label=gettext_lazy("适用范围"), queryset=Place.objects.none(), empty_label=None)
@@ -42,7 +42,7 @@ class ProposalForm(forms.Form):
     ground = forms.CharField(
         label=gettext_lazy("法律依据"), max_length=200, help_text=gettext_lazy("哪部法律、哪份文件的哪一条")
     )
-    months = WholeField(
+    months = WholeNumberField(
         label=gettext_lazy("每几个月核实一次"), min_value=1, max_value=actions.LONGEST_PERIOD, initial=12
     )
 
@@ -52,32 +52,34 @@ class ProposalForm(forms.Form):
         self.fields["place"].queryset = places.filter(viewer.build_scope_filter(SENSITIVE, "path")).order_by("path")  # type: ignore[attr-defined]
 
 
-def _describe_state(kind: MarkKind) -> str:
+def _describe_approval_state(kind: MarkKind) -> str:
     if kind.retired_at:
         return _("已停用") if kind.approved_at else _("未通过")
     return _("使用中") if kind.is_shipped or kind.approved_at else _("待审核")
 
 
-@page(verb=SENSITIVE, post=True)
+@declare_page_access(verb=SENSITIVE, post=True)
 def list_mark_kinds(request: Request) -> HttpResponse:
     """List the mark kinds in use or proposed in the viewer's places, with a form to propose another."""
     viewer = request.viewer
     own = MarkKind.objects.filter(viewer.build_scope_filter(SENSITIVE)).order_by("pk")
-    kinds = {kind.code: kind for kind in (*list_kinds(viewer), *gate.visible(own, viewer, "list"))}.values()
+    kinds = {
+        kind.code: kind for kind in (*list_visible_mark_kinds(viewer), *gate.filter_visible(own, viewer, "list"))
+    }.values()
     places = {one.path: one.title for one in Place.objects.filter(path__in={kind.place_path for kind in kinds})}
 
     def build_name_cell(kind: MarkKind) -> Cell:
         href = "" if kind.is_shipped else reverse("people:mark_kind", args=[kind.uuid])
         return Cell(kind.title, href, places.get(kind.place_path) or _("系统自带"))
 
-    def propose(form: ProposalForm) -> str:
-        kind = actions.propose_kind(by=viewer, now=timezone.now(), **form.cleaned_data)
+    def propose(form: MarkKindProposalForm) -> str:
+        kind = actions.propose_mark_kind(by=viewer, now=timezone.now(), **form.cleaned_data)
         return reverse("people:mark_kind", args=[kind.uuid])
 
     proposal = Action(
         _("新增自设标签"),
         propose,
-        partial(ProposalForm, viewer=viewer),
+        partial(MarkKindProposalForm, viewer=viewer),
         note=_("由另一位社区书记或街道办审核，通过后写进隐私说明。宗教信仰、疾病诊断、违法犯罪和信访情况不设标签。"),
         button=_("提交审核"),
         success=_("已提交审核。"),
@@ -91,7 +93,7 @@ def list_mark_kinds(request: Request) -> HttpResponse:
             Column(_("标签"), build_name_cell),
             Column(_("用途"), lambda kind: Cell(kind.purpose_text, note=kind.ground_text), wraps=True),
             Column(_("核实周期"), lambda kind: _("%(n)s 个月") % {"n": kind.months}),
-            Column(_("状态"), _describe_state),
+            Column(_("状态"), _describe_approval_state),
         ],
         actions={"propose": proposal},
         primary="propose",
@@ -101,25 +103,25 @@ def list_mark_kinds(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _build_actions(kind: MarkKind, viewer: Viewer) -> dict[str, Action]:
+def _build_mark_kind_actions(kind: MarkKind, viewer: Viewer) -> dict[str, Action]:
     now, is_hers, waits = timezone.now(), kind.proposed_by == viewer.ref, kind.approved_at is None
     found = {}
-    if gate.may(viewer, APPROVE, kind):
+    if gate.has_permission(viewer, APPROVE, kind):
         found["approve"] = Action(
             _("审核通过"),
-            lambda _form: actions.approve_kind(kind=kind, by=viewer, now=now),
+            lambda _form: actions.approve_mark_kind(kind=kind, by=viewer, now=now),
             offered=waits and not is_hers and not kind.retired_at,
             note=_(
                 "请确认办事确实需要这一项，而且不涉及宗教信仰、疾病诊断、违法犯罪和信访。通过后即可登记，并写进隐私说明。"
             ),
             icon="check",
         )
-    if found or (waits and is_hers and gate.may(viewer, SENSITIVE, kind)):
+    if found or (waits and is_hers and gate.has_permission(viewer, SENSITIVE, kind)):
         count = Mark.objects.filter(kind=kind.code).count()
         deleting = _("已经登记的 %(n)s 条会全部删除，不能恢复。") % {"n": count}
         found["retire"] = Action(
             (_("撤回申请") if is_hers else _("驳回")) if waits else _("停用并删除记录"),
-            lambda _form: actions.retire_kind(kind=kind, by=viewer, now=now),
+            lambda _form: actions.retire_mark_kind(kind=kind, by=viewer, now=now),
             offered=not kind.retired_at,
             note=_("以后需要，可以重新提交。") if waits else deleting,
             icon="x",
@@ -127,24 +129,24 @@ def _build_actions(kind: MarkKind, viewer: Viewer) -> dict[str, Action]:
     return found
 
 
-@page(verb=SENSITIVE, post=True)
+@declare_page_access(verb=SENSITIVE, post=True)
 def show_mark_kind(request: Request, uuid: UUID) -> HttpResponse:
     """Show a custom mark kind, with actions to approve, decline or retire it."""
     viewer = request.viewer
-    kind = gate.get(MarkKind.objects.all(), viewer, "read", uuid=uuid)
+    kind = gate.get_visible_or_404(MarkKind.objects.all(), viewer, "read", uuid=uuid)
 
     def build_context() -> dict[str, Any]:
-        names = entry_text.names(filter(None, (kind.proposed_by, kind.approved_by)))
+        names = entry_text.get_actor_names(filter(None, (kind.proposed_by, kind.approved_by)))
         steps = [
             (_("提交审核"), kind.proposed_at, names.get(kind.proposed_by, "")),
             (_("审核通过"), kind.approved_at, names.get(kind.approved_by, "")),
-            (_describe_state(kind), kind.retired_at, ""),
+            (_describe_approval_state(kind), kind.retired_at, ""),
         ]
         place = Place.objects.filter(path=kind.place_path).first()
         return {
             "kind": kind,
             "where": place.title if place else "",
-            "state": _describe_state(kind),
+            "state": _describe_approval_state(kind),
             "steps": [step for step in steps if step[1]],
             "waits_for_another": kind.proposed_by == viewer.ref and not (kind.approved_at or kind.retired_at),
         }
@@ -157,4 +159,4 @@ def show_mark_kind(request: Request, uuid: UUID) -> HttpResponse:
         facts="people/mark_kind_facts.html",
         context=build_context,
     )
-    return serve_record(request, record, _build_actions(kind, viewer), next_step="approve")
+    return serve_record(request, record, _build_mark_kind_actions(kind, viewer), next_step="approve")

@@ -9,7 +9,7 @@ from datetime import date
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 from mulin.core.refusals import Refusal
 
 _FORBIDDEN = (
@@ -30,7 +30,7 @@ _FORBIDDEN = (
     ),
     (gettext_lazy("信访情况"), "[上信缠闹涉]访|访民|稳控|维稳|重点人[员口]|petition"),
 )
-_HELD_ALREADY = (
+_STORED_ELSEWHERE = (
     (
         gettext_lazy("年龄由出生日期算出，在居民名单里按年龄筛选即可。"),
         r"^(?:高龄|老年|未成年|\d+周?岁以[上下])(?:老?人员?)?$",
@@ -41,30 +41,30 @@ _HELD_ALREADY = (
 )
 
 
-def find_forbidden(text: str) -> str:
+def find_forbidden_subject(text: str) -> str:
     """Return the forbidden subject, such as religion, that keywords in a text point to; "" if none."""
-    key = name_key(text)
+    key = build_name_key(text)
     return next((str(subject) for subject, words in _FORBIDDEN if re.search(words, key)), "")
 
 
-def check_allowed(text: str) -> None:
+def require_allowed_subject(text: str) -> None:
     """Refuse a text about religion, a diagnosis, an offence or petitioning."""
-    if subject := find_forbidden(text):
+    if subject := find_forbidden_subject(text):
         raise Refusal(_("标签不登记%(subject)s。") % {"subject": subject})
 
 
-def check_not_held(name: str) -> None:
+def require_not_stored_elsewhere(name: str) -> None:
     """Refuse a mark name for data that is stored in another way, such as age or an identity number."""
-    key = name_key(name).removeprefix("是否")
-    for why, words in _HELD_ALREADY:
+    key = build_name_key(name).removeprefix("是否")
+    for why, words in _STORED_ELSEWHERE:
         if re.search(words, key):
             raise Refusal(_("“%(name)s”不设为标签：%(why)s") % {"name": name, "why": why})
 
 
-def compute_check_due(checked_on: date, months: int) -> date:
+def compute_review_date(checked_on: date, months: int) -> date:
     """Return the date some months after a review, clamped to the last day of that month.
 
-    >>> compute_check_due(date(2026, 8, 31), 6).isoformat()
+    >>> compute_review_date(date(2026, 8, 31), 6).isoformat()
     '2027-02-28'
     """
     year, month = divmod(checked_on.year * 12 + checked_on.month - 1 + months, 12)

@@ -10,41 +10,44 @@ from django.db.models import Exists, F, OuterRef, Q, QuerySet
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import SENSITIVE, Mark, Person
-from mulin.core.people.sensitive import admit, in_batches
-from mulin.core.records.days import local_day
+from mulin.core.people.sensitive import authorize_sensitive_read, split_into_batches
+from mulin.core.records.days import to_local_date
 
 WARNING = timedelta(days=14)  # how long before its day a check becomes a task
 
 
-def read_marks(
+def read_resident_marks(
     people: Iterable[Person], *, viewer: Viewer, purpose: str, now: datetime, on: date | None = None
 ) -> dict[int, dict[str, Mark]]:
     """Return the marks in force on a day (default today) by person and kind, logging access for each person.
 
     A person without marks has an empty dict. People whom the viewer may not see are left out.
     """
-    allowed = admit(people, field="marks", purpose=purpose, viewer=viewer, now=now)
+    allowed = authorize_sensitive_read(people, field="marks", purpose=purpose, viewer=viewer, now=now)
     found: dict[int, dict[str, Mark]] = {person.pk: {} for person in allowed}
-    for some in in_batches(list(found)):
+    for some in split_into_batches(list(found)):
         for mark in (
-            Mark.objects.in_use().in_force_on(on or local_day(now)).filter(person__in=some).order_by("checked_on", "pk")
+            Mark.objects.in_use()
+            .in_force_on(on or to_local_date(now))
+            .filter(person__in=some)
+            .order_by("checked_on", "pk")
         ):
             found[mark.person_id][mark.kind] = mark
     return found
 
 
-def has_mark(*kinds: str, viewer: Viewer, on: date, person: str = "pk") -> Exists:
+def build_mark_subquery(*kinds: str, viewer: Viewer, on: date, person: str = "pk") -> Exists:
     """Return an `Exists` for a person having any of these marks on a day; false without the permission.
 
-    A list filtered by it tells who has the mark, so log the people shown with `read_marks`.
+    A list filtered by it tells who has the mark, so log the people shown with `read_resident_marks`.
     """
     rows = Mark.objects.holding(on).filter(viewer.build_scope_filter(SENSITIVE, "person__place_path"))
     return Exists(rows.filter(person=OuterRef(person), kind__in=kinds))
 
 
-def list_due_marks(viewer: Viewer, now: datetime) -> QuerySet[Mark]:
+def list_marks_due_for_review(viewer: Viewer, now: datetime) -> QuerySet[Mark]:
     """Return current residents' marks that are due for review soon, unless they end before then."""
-    today = local_day(now)
-    rows = gate.visible(Mark.objects.in_use().filter(check_due_on__lte=today + WARNING), viewer, "list")
+    today = to_local_date(now)
+    rows = gate.filter_visible(Mark.objects.in_use().filter(check_due_on__lte=today + WARNING), viewer, "list")
     lasting = Q(ends_on=None) | Q(ends_on__gte=today, ends_on__gt=F("check_due_on"))
     return rows.filter(lasting, person__left_on=None, person__merged_into=None)

@@ -18,17 +18,17 @@ from django.views.decorators.cache import never_cache
 
 from mulin.core import gate
 from mulin.core.fields import DayField
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.actions import marks as actions
 from mulin.core.people.calling import build_call_cell
-from mulin.core.people.mark_kinds import list_kinds, list_kinds_at, map_kinds
-from mulin.core.people.marks import list_due_marks
+from mulin.core.people.mark_kinds import get_mark_kinds_by_code, list_mark_kinds_at, list_visible_mark_kinds
+from mulin.core.people.marks import list_marks_due_for_review
 from mulin.core.people.models import SENSITIVE, Mark, MarkKind
-from mulin.core.people.record_desk import build_subject, get_person
-from mulin.core.people.sensitive import admit
-from mulin.core.places.permission import need_at
-from mulin.core.records.days import local_day
-from mulin.core.refusals import need
+from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404
+from mulin.core.people.sensitive import authorize_sensitive_read
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require
 from mulin.core.workbench import (
     Action,
     BulkAction,
@@ -46,7 +46,7 @@ CHECKING = gettext_noop("核实登记的情况")
 HOLDS, ENDED, WRONG = "holds", "ended", "wrong"
 
 
-class _Details(forms.Form):
+class _MarkDetailsForm(forms.Form):
     value = forms.CharField(
         label=gettext_lazy("具体情况"),
         max_length=actions.LONGEST_VALUE,
@@ -57,7 +57,7 @@ class _Details(forms.Form):
     ends_on = DayField(label=gettext_lazy("结束日期"), required=False)
 
 
-class NewMarkForm(_Details):
+class NewMarkForm(_MarkDetailsForm):
     """The form that adds a mark of a kind in use where the resident lives."""
 
     kind = forms.ChoiceField(label=gettext_lazy("标签"), widget=forms.RadioSelect)
@@ -68,7 +68,7 @@ class NewMarkForm(_Details):
         self.fields["kind"].choices = [(kind.code, kind.title) for kind in kinds]  # type: ignore[attr-defined]
 
 
-class CheckForm(_Details):
+class MarkReviewForm(_MarkDetailsForm):
     """The form for the result of reviewing a mark: still true, ended or mistaken."""
 
     found = forms.ChoiceField(
@@ -83,40 +83,42 @@ class CheckForm(_Details):
     field_order = ("found",)
 
 
-@page(verb=SENSITIVE, post=True)
-def add_mark(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb=SENSITIVE, post=True)
+def show_add_mark_form(request: Request, uuid: UUID) -> HttpResponse:
     """Show and process the form that adds a mark to a resident."""
-    viewer, person = request.viewer, get_person(request.viewer, uuid)
-    need_at(viewer, SENSITIVE, person.place_path)
+    viewer, person = request.viewer, get_person_or_404(request.viewer, uuid)
+    require_permission_at(viewer, SENSITIVE, person.place_path)
     action = Action(
         _("添加标签"),
-        lambda form: actions.add_mark(person=person, by=viewer, now=timezone.now(), **form.cleaned_data),
-        partial(NewMarkForm, kinds=list_kinds_at([person.place_path])),
+        lambda form: actions.add_resident_mark(person=person, by=viewer, now=timezone.now(), **form.cleaned_data),
+        partial(NewMarkForm, kinds=list_mark_kinds_at([person.place_path])),
         note=_("标签只有社工、社区书记和街道办看得到，本人查得到谁看过。到了核实周期，“待办”会提醒。"),
     )
-    return serve_action(request, build_subject(person), action)
+    return serve_action(request, build_person_page_subject(person), action)
 
 
-@page(verb=SENSITIVE, post=True)
+@declare_page_access(verb=SENSITIVE, post=True)
 @never_cache
-def check_mark(request: Request, uuid: UUID) -> HttpResponse:
+def review_resident_mark(request: Request, uuid: UUID) -> HttpResponse:
     """Confirm, correct, end or delete a resident's mark."""
     viewer, now = request.viewer, timezone.now()
-    mark = gate.get(Mark.objects.in_use().select_related("person__place__parent"), viewer, "list", uuid=uuid)
-    kind, today = map_kinds()[mark.kind], local_day(now)
-    admit([mark.person], field="marks", purpose=CHECKING, viewer=viewer, now=now)
+    mark = gate.get_visible_or_404(
+        Mark.objects.in_use().select_related("person__place__parent"), viewer, "list", uuid=uuid
+    )
+    kind, today = get_mark_kinds_by_code()[mark.kind], to_local_date(now)
+    authorize_sensitive_read([mark.person], field="marks", purpose=CHECKING, viewer=viewer, now=now)
 
-    def run(form: CheckForm) -> None:
+    def run(form: MarkReviewForm) -> None:
         data = dict(form.cleaned_data)
         if (found := data.pop("found")) == WRONG:
-            actions.remove_mark(mark=mark, by=viewer, now=now)
+            actions.delete_resident_mark(mark=mark, by=viewer, now=now)
             return
         if found == ENDED:
             data["ends_on"] = data["ends_on"] or today - timedelta(days=1)
-            need(data["ends_on"] <= today, _("结束日期还没有到。请改日期，或者选“仍然属实”。"))
+            require(data["ends_on"] <= today, _("结束日期还没有到。请改日期，或者选“仍然属实”。"))
         else:
-            need((data["ends_on"] or today) >= today, _("结束日期已经过了。仍然属实的，请清空或改掉结束日期。"))
-        actions.edit_mark(mark=mark, by=viewer, now=now, **data)
+            require((data["ends_on"] or today) >= today, _("结束日期已经过了。仍然属实的，请清空或改掉结束日期。"))
+        actions.update_resident_mark(mark=mark, by=viewer, now=now, **data)
 
     initial = {name: getattr(mark, name) for name in ("value", "starts_on", "ends_on")}
     initial["found"] = ENDED if (mark.ends_on or today) < today else HOLDS
@@ -124,24 +126,24 @@ def check_mark(request: Request, uuid: UUID) -> HttpResponse:
     action = Action(
         _("核实标签：%(name)s") % {"name": kind.title},
         run,
-        partial(CheckForm, initial=initial),
+        partial(MarkReviewForm, initial=initial),
         note=note,
         button=_("保存"),
     )
-    subject = replace(build_subject(mark.person, kind=kind), facts="people/mark_facts.html")
+    subject = replace(build_person_page_subject(mark.person, kind=kind), facts="people/mark_facts.html")
     return serve_action(request, subject, action)
 
 
-@page(verb=SENSITIVE, post=True)
+@declare_page_access(verb=SENSITIVE, post=True)
 @never_cache
-def list_due(request: Request) -> HttpResponse:
+def show_marks_due_for_review(request: Request) -> HttpResponse:
     """List the marks that are due for review, with a bulk action to confirm them."""
     viewer, now = request.viewer, timezone.now()
-    kinds = map_kinds()
+    kinds = get_mark_kinds_by_code()
 
     # The list shows who has which mark, so each displayed page is written to the access log.
     def log(rows: list[Mark]) -> list[Mark]:
-        admit((row.person for row in rows), field="marks", purpose=CHECKING, viewer=viewer, now=now)
+        authorize_sensitive_read((row.person for row in rows), field="marks", purpose=CHECKING, viewer=viewer, now=now)
         return rows
 
     def build_confirmation(rows: list[Mark]) -> Action:
@@ -154,8 +156,10 @@ def list_due(request: Request) -> HttpResponse:
     listing = Listing(
         title=gettext_lazy("待核实的标签"),
         parent=Link(_("居民档案"), reverse("people:list")),
-        rows=list_due_marks(viewer, now).select_related("person__place").order_by("check_due_on", "pk"),
-        filters=[ChoiceFilter("kind", _("标签"), [(kind.code, kind.title) for kind in list_kinds(viewer)])],
+        rows=list_marks_due_for_review(viewer, now).select_related("person__place").order_by("check_due_on", "pk"),
+        filters=[
+            ChoiceFilter("kind", _("标签"), [(kind.code, kind.title) for kind in list_visible_mark_kinds(viewer)])
+        ],
         columns=[
             Column(
                 _("姓名"),
@@ -167,7 +171,9 @@ def list_due(request: Request) -> HttpResponse:
                 _("标签"), lambda row: Cell(kinds[row.kind].title, reverse("people:mark", args=[row.uuid]), row.value)
             ),
             Column(_("上次核实"), "checked_on"),
-            Column(_("核实期限"), lambda row: build_due_cell(row.check_due_on, local_day(now)), sort="check_due_on"),
+            Column(
+                _("核实期限"), lambda row: build_due_cell(row.check_due_on, to_local_date(now)), sort="check_due_on"
+            ),
             Column(_("电话"), lambda row: build_call_cell(row.person, viewer)),
         ],
         key="uuid",

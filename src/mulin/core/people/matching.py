@@ -13,10 +13,10 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import NamedTuple
 
-from mulin.core.places.queries import community_path
+from mulin.core.places.queries import get_community_path
 
 
-class Said(NamedTuple):
+class PersonInRow(NamedTuple):
     """A person as described by one row of an imported list.
 
     Names are normalised, telephones are digits only, and missing values are empty. `path` is the door, or
@@ -34,8 +34,8 @@ class Said(NamedTuple):
     shared_phone: bool = False
 
 
-class Known(NamedTuple):
-    """A registered person's values, normalised like `Said`; `since` is the year of registration.
+class RegisteredPerson(NamedTuple):
+    """A registered person's values, normalised like `PersonInRow`; `since` is the year of registration.
 
     A person whose two records were merged appears twice, with one `pk`.
     """
@@ -50,7 +50,7 @@ class Known(NamedTuple):
     since: int = 9999
 
 
-class Why(StrEnum):
+class MatchDoubt(StrEnum):
     """The reason why a match must be confirmed by the user."""
 
     SEVERAL = "several"  # more than one may be meant
@@ -65,15 +65,15 @@ class Why(StrEnum):
 
 
 @dataclass(frozen=True)
-class Answer:
+class MatchResult:
     """The result of matching a row: a registered person, candidates to ask about, or empty for a new person."""
 
-    person: Known | None = None
-    ask: tuple[Known, ...] = ()
-    why: Why | None = None
+    person: RegisteredPerson | None = None
+    ask: tuple[RegisteredPerson, ...] = ()
+    why: MatchDoubt | None = None
 
 
-class Listed:
+class ImportedListIndex:
     """An index of all rows of an imported list, used to tell namesakes apart.
 
     A person who has a row with their own door or telephone is not meant by another row. `names` holds each
@@ -82,63 +82,66 @@ class Listed:
 
     def __init__(self, names: Iterable[str] = (), *, bare: bool = False) -> None:
         self.names, self.bare = frozenset(names), bare
-        self._rows = Counter[Said]()
-        self._of: dict[str, set[Said]] = defaultdict(set)
+        self._rows = Counter[PersonInRow]()
+        self._of: dict[str, set[PersonInRow]] = defaultdict(set)
         self._years: dict[tuple[str, str], set[int | None]] = defaultdict(set)
         self._phones: dict[tuple[str, str], set[str]] = defaultdict(set)
 
-    def add(self, said: Said) -> None:
+    def add(self, said: PersonInRow) -> None:
         """Add a row to the index; needed only for a name that occurs more than once in a community."""
-        told = _without_count(said)
+        told = _strip_row_number(said)
         self._rows[told] += 1
-        self._of[keys(said)[0]].add(told)
-        for fact in (door_of(said.path), said.phone):
+        self._of[list_lookup_keys(said)[0]].add(told)
+        for fact in (get_door_path(said.path), said.phone):
             if fact:
                 self._years[said.name, fact].add(said.year)
-        if door_of(said.path) and said.phone:
+        if get_door_path(said.path) and said.phone:
             self._phones[said.name, said.path].add(said.phone)
 
-    def is_only_row_of_name(self, said: Said) -> bool:
+    def is_only_row_of_name(self, said: PersonInRow) -> bool:
         """Return whether no other row with this name gives different values."""
-        return len(self._of.get(keys(said)[0], ())) < 2
+        return len(self._of.get(list_lookup_keys(said)[0], ())) < 2
 
-    def is_repeated_row(self, said: Said) -> bool:
+    def is_repeated_row(self, said: PersonInRow) -> bool:
         """Return whether another row is identical: the same person twice, or two it cannot tell apart."""
-        return self._rows[_without_count(said)] > 1
+        return self._rows[_strip_row_number(said)] > 1
 
-    def has_namesake_of_other_year(self, said: Said) -> bool:
+    def has_namesake_of_other_year(self, said: PersonInRow) -> bool:
         """Return whether a namesake with another birth year shares this row's door or telephone."""
-        return any(len(self._years.get((said.name, fact), ())) > 1 for fact in (door_of(said.path), said.phone) if fact)
+        return any(
+            len(self._years.get((said.name, fact), ())) > 1 for fact in (get_door_path(said.path), said.phone) if fact
+        )
 
-    def has_namesake_at_door(self, said: Said) -> bool:
+    def has_namesake_at_door(self, said: PersonInRow) -> bool:
         """Return whether a namesake with another telephone shares this row's door."""
-        return len(self._phones.get((said.name, door_of(said.path)), ())) > 1
+        return len(self._phones.get((said.name, get_door_path(said.path)), ())) > 1
 
-    def has_name(self, one: Known) -> bool:
+    def has_name(self, one: RegisteredPerson) -> bool:
         """Return whether the list has a row with this person's name in the same community."""
-        return community_path(one.path) + one.name in self.names
+        return get_community_path(one.path) + one.name in self.names
 
-    def has_other_row_for(self, one: Known, said: Said) -> bool:
+    def has_other_row_for(self, one: RegisteredPerson, said: PersonInRow) -> bool:
         """Return whether a row other than this one describes the registered person."""
         if one.name != said.name:
             return self.has_name(one)
-        other_year = _agree(said.year, one.year) < 0
+        other_year = _compare_values(said.year, one.year) < 0
         return any(
-            (other_year or _agree(fact, mine) < 0) and any(_agree(year, one.year) >= 0 for year in years)
-            for fact, mine in ((door_of(one.path), door_of(said.path)), (one.phone, said.phone))
+            (other_year or _compare_values(fact, mine) < 0)
+            and any(_compare_values(year, one.year) >= 0 for year in years)
+            for fact, mine in ((get_door_path(one.path), get_door_path(said.path)), (one.phone, said.phone))
             if (years := self._years.get((one.name, fact)))
         )
 
 
-def _without_count(said: Said) -> Said:
-    number = said.number and not counts_rows(said.number) and said.number
+def _strip_row_number(said: PersonInRow) -> PersonInRow:
+    number = said.number and not is_row_number(said.number) and said.number
     return said._replace(number=number or "", same=None)
 
 
-ALONE = Listed()
+EMPTY_LIST_INDEX = ImportedListIndex()
 
 
-class _Facts(NamedTuple):
+class _FieldAgreement(NamedTuple):
     """For each field, whether row and record agree (1), conflict (-1) or cannot be compared (0)."""
 
     year: int
@@ -152,7 +155,9 @@ class _Facts(NamedTuple):
         return 3 * self.year + 2 * (self.door + self.phone) + self.number
 
 
-def match(said: Said, known: Iterable[Known], listed: Listed = ALONE) -> Answer:
+def match_row_to_person(
+    said: PersonInRow, known: Iterable[RegisteredPerson], listed: ImportedListIndex = EMPTY_LIST_INDEX
+) -> MatchResult:
     """Return the registered person an imported row describes, or the candidates to ask about.
 
     Parameters
@@ -166,141 +171,159 @@ def match(said: Said, known: Iterable[Known], listed: Listed = ALONE) -> Answer:
 
     Examples
     --------
-    >>> wang = Known(1, "王桂芳", "BG/GH/3/201/", 1944)
-    >>> match(Said("王桂芳", "BG/GH/3/201/", phone="13800001234"), [wang]).person.pk
+    >>> wang = RegisteredPerson(1, "王桂芳", "BG/GH/3/201/", 1944)
+    >>> match_row_to_person(PersonInRow("王桂芳", "BG/GH/3/201/", phone="13800001234"), [wang]).person.pk
     1
-    >>> str(match(Said("王桂芳", "BG/GH/4/101/", 1944), [wang]).why)
+    >>> str(match_row_to_person(PersonInRow("王桂芳", "BG/GH/4/101/", 1944), [wang]).why)
     'moved'
-    >>> match(Said("李建国", "BG/GH/3/201/", 1951), [wang])
+    >>> match_row_to_person(PersonInRow("李建国", "BG/GH/3/201/", 1951), [wang])
     Answer(person=None, ask=(), why=None)
 
     """
-    return _denied(said, list(known), listed) if said.same is False else _match(said, known, listed)
+    return (
+        _match_rejected_row(said, list(known), listed)
+        if said.same is False
+        else _match_against_candidates(said, known, listed)
+    )
 
 
-def _denied(said: Said, known: list[Known], listed: Listed) -> Answer:
+def _match_rejected_row(said: PersonInRow, known: list[RegisteredPerson], listed: ImportedListIndex) -> MatchResult:
     """Match a row that the user answered with "not the same person" (不是).
 
     The answer covers the people the row raises a question about, and a namesake who only shares its door.
     It may not have meant anybody else who fits the row, so that is a new question.
     """
-    certain = [one for one in known if _says_all(said, one) or _beyond_question(said, one)]
-    if (answer := _match(said, certain, listed)) != Answer():
+    certain = [one for one in known if _matches_every_given_field(said, one) or _is_certain_match(said, one)]
+    if (answer := _match_against_candidates(said, certain, listed)) != MatchResult():
         return answer
     plain = said._replace(same=None)
-    asked = {one.pk for one in _match(plain, known, listed).ask}
-    she = _match(plain, [one for one in known if one.pk not in asked], listed).person
+    asked = {one.pk for one in _match_against_candidates(plain, known, listed).ask}
+    she = _match_against_candidates(plain, [one for one in known if one.pk not in asked], listed).person
     if she is None or she.pk < 0:
-        return Answer()
-    facts = _compare(said, she)
-    return Answer(ask=(she,), why=Why.UNASKED) if facts.phone > 0 or min(facts.door, facts.year) > 0 else Answer()
+        return MatchResult()
+    facts = _compare_fields(said, she)
+    return (
+        MatchResult(ask=(she,), why=MatchDoubt.UNASKED)
+        if facts.phone > 0 or min(facts.door, facts.year) > 0
+        else MatchResult()
+    )
 
 
-def _match(said: Said, known: Iterable[Known], listed: Listed) -> Answer:
-    sure: list[_Fit] = []
-    likely: list[_Fit] = []
-    asked: list[_Fit] = []
+def _match_against_candidates(
+    said: PersonInRow, known: Iterable[RegisteredPerson], listed: ImportedListIndex
+) -> MatchResult:
+    sure: list[_ScoredCandidate] = []
+    likely: list[_ScoredCandidate] = []
+    asked: list[_ScoredCandidate] = []
     for one in known:
-        if one.name != said.name and _agree(said.year, one.year) < 0:
+        if one.name != said.name and _compare_values(said.year, one.year) < 0:
             continue  # somebody else of the household
-        facts = _compare(said, one)
-        verdict = _verdict(said, one, facts, listed)
+        facts = _compare_fields(said, one)
+        verdict = _judge_candidate(said, one, facts, listed)
         # False is not a rejection: it means a match unless somebody else fits. None is the rejection.
         if verdict is True or verdict is False:
-            (sure if verdict else likely).append(_Fit(facts.weight, one))
+            (sure if verdict else likely).append(_ScoredCandidate(facts.weight, one))
         elif verdict is not None:
-            asked.append(_Fit(facts.weight, one, verdict))
+            asked.append(_ScoredCandidate(facts.weight, one, verdict))
     if sure:
-        return Answer(sure[0].one) if len(sure) == 1 else _one_of(_best(sure))
+        return MatchResult(sure[0].one) if len(sure) == 1 else _build_match_result(_keep_best_scored(sure))
     if not likely and not asked:
-        return Answer()
+        return MatchResult()
     alone = listed.is_only_row_of_name(said)
     agreeing = [fit for fit in likely if fit.weight > 0]
     numbered = [fit for fit in likely if alone and said.number and fit.one.number == said.number]
-    return _choose(said, _best(agreeing) or numbered or likely, asked, alone=alone)
+    return _choose_among_weak_matches(said, _keep_best_scored(agreeing) or numbered or likely, asked, alone=alone)
 
 
-class _Fit(NamedTuple):
+class _ScoredCandidate(NamedTuple):
     """A candidate for a row, with the match score and the reason to ask the user."""
 
     weight: int
-    one: Known
-    why: Why = Why.SEVERAL
+    one: RegisteredPerson
+    why: MatchDoubt = MatchDoubt.SEVERAL
 
 
-def _best(fits: list[_Fit]) -> list[_Fit]:
+def _keep_best_scored(fits: list[_ScoredCandidate]) -> list[_ScoredCandidate]:
     best = max((fit.weight for fit in fits), default=0)
     return [fit for fit in fits if fit.weight == best]
 
 
-def _one_of(fits: list[_Fit], *, sure: bool = True) -> Answer:
+def _build_match_result(fits: list[_ScoredCandidate], *, sure: bool = True) -> MatchResult:
     """Return the single candidate as the match, or a question if there are several or `sure` is false."""
     people = {fit.one.pk: fit for fit in sorted(fits, key=lambda fit: fit.weight)}
     if len(people) > 1:
-        return Answer(ask=tuple(fit.one for fit in reversed(people.values())), why=Why.SEVERAL)
+        return MatchResult(ask=tuple(fit.one for fit in reversed(people.values())), why=MatchDoubt.SEVERAL)
     for fit in people.values():
-        return Answer(fit.one) if sure else Answer(ask=(fit.one,), why=fit.why)
-    return Answer()
+        return MatchResult(fit.one) if sure else MatchResult(ask=(fit.one,), why=fit.why)
+    return MatchResult()
 
 
-def _choose(said: Said, likely: list[_Fit], asked: list[_Fit], *, alone: bool) -> Answer:
+def _choose_among_weak_matches(
+    said: PersonInRow, likely: list[_ScoredCandidate], asked: list[_ScoredCandidate], *, alone: bool
+) -> MatchResult:
     """Without an agreeing door or phone, match only if both the person and the row are the sole namesake."""
     same_name = [fit for fit in asked if fit.one.name == said.name]
     certain = {fit.one.pk for fit in likely}
     if len(certain) == 1 and (alone or said.same) and {fit.one.pk for fit in same_name} <= certain:
-        return _one_of(likely)
+        return _build_match_result(likely)
     questions = likely + (same_name or asked)
-    return _one_of(_best(questions) if said.same else questions, sure=bool(said.same))
+    return _build_match_result(_keep_best_scored(questions) if said.same else questions, sure=bool(said.same))
 
 
-def _verdict(said: Said, one: Known, facts: _Facts, listed: Listed) -> bool | Why | None:
+def _judge_candidate(
+    said: PersonInRow, one: RegisteredPerson, facts: _FieldAgreement, listed: ImportedListIndex
+) -> bool | MatchDoubt | None:
     """Judge whether a registered person is the one in a row, taking the list's other rows into account."""
-    verdict = _one_name(said, one, facts) if one.name == said.name else _other_name(said, one, facts)
+    verdict = _judge_namesake(said, one, facts) if one.name == said.name else _judge_other_name(said, one, facts)
     if verdict is True:
         if facts.weight <= 0 and listed.has_other_row_for(one, said):  # her door here, her telephone in another row
-            return Why.PHONE if facts.phone < 0 else Why.MOVED
+            return MatchDoubt.PHONE if facts.phone < 0 else MatchDoubt.MOVED
         either = listed.has_namesake_of_other_year(said) or (facts.phone <= 0 and listed.has_namesake_at_door(said))
-        return Why.SEVERAL if facts.year == 0 and either else True
-    came_back = verdict is Why.LEFT and facts.phone > 0  # whoever has her name at her old door now is another
+        return MatchDoubt.SEVERAL if facts.year == 0 and either else True
+    came_back = verdict is MatchDoubt.LEFT and facts.phone > 0  # whoever has her name at her old door now is another
     if verdict is None or (listed.has_other_row_for(one, said) and not came_back):
         return None
-    return False if verdict is Why.PHONE and listed.bare else verdict
+    return False if verdict is MatchDoubt.PHONE and listed.bare else verdict
 
 
-def _one_name(said: Said, one: Known, facts: _Facts) -> bool | Why | None:
+def _judge_namesake(said: PersonInRow, one: RegisteredPerson, facts: _FieldAgreement) -> bool | MatchDoubt | None:
     """Judge a namesake: True if sure, False if a match unless another fits, a doubt to ask about, or None."""
     agrees, against = max(facts.door, facts.phone, facts.number) > 0, (facts.door < 0) + (facts.phone < 0)
     nothing_else = (said.path, said.year, said.phone) == (one.path, one.year, one.phone)
     if one.left:
-        return Why.LEFT if facts.year >= 0 and (agrees or facts.year > against - 1) else None
-    if community_path(one.path) != community_path(said.path):
-        return Why.ELSEWHERE if facts.year >= 0 and max(facts.phone, facts.number) > 0 else None
+        return MatchDoubt.LEFT if facts.year >= 0 and (agrees or facts.year > against - 1) else None
+    if get_community_path(one.path) != get_community_path(said.path):
+        return MatchDoubt.ELSEWHERE if facts.year >= 0 and max(facts.phone, facts.number) > 0 else None
     if facts.year < 0:
-        return Why.YEAR if agrees else None
-    own_number = facts.number > 0 and not counts_rows(said.number)
+        return MatchDoubt.YEAR if agrees else None
+    own_number = facts.number > 0 and not is_row_number(said.number)
     if nothing_else or facts.door > 0 or facts.phone > 0 or (own_number and against <= facts.year + 1):
         return True
     if against > facts.year + 1:
         return None
     why = (
-        Why.MOVED if facts.door < 0 or facts.number < 0 else Why.PHONE if facts.phone < 0 and facts.year == 0 else None
+        MatchDoubt.MOVED
+        if facts.door < 0 or facts.number < 0
+        else MatchDoubt.PHONE
+        if facts.phone < 0 and facts.year == 0
+        else None
     )
     return False if why is None or facts.number > 0 else why
 
 
-def _other_name(said: Said, one: Known, facts: _Facts) -> Why | None:
+def _judge_other_name(said: PersonInRow, one: RegisteredPerson, facts: _FieldAgreement) -> MatchDoubt | None:
     """Return why a person of another name may be meant (a typo, a new name, the same number), or None.
 
     `candidates._likenesses` must let through everybody who is asked about here.
     """
-    if facts.year < 0 or one.left or community_path(one.path) != community_path(said.path):
+    if facts.year < 0 or one.left or get_community_path(one.path) != get_community_path(said.path):
         return None
-    if facts.number > 0 and not counts_rows(said.number):
-        return Why.NUMBER
+    if facts.number > 0 and not is_row_number(said.number):
+        return MatchDoubt.NUMBER
     agree = facts.year + facts.door + (0 if said.shared_phone else facts.phone)
     all_three, two = 3, 2
-    slip = agree == two and min(facts) >= 0 and alike(said.name, one.name)
-    return Why.RENAMED if agree == all_three or slip else None
+    slip = agree == two and min(facts) >= 0 and are_names_similar(said.name, one.name)
+    return MatchDoubt.RENAMED if agree == all_three or slip else None
 
 
 def is_institution(names: Collection[str]) -> bool:
@@ -312,10 +335,10 @@ def is_institution(names: Collection[str]) -> bool:
     return len(names) >= 8 or (len(names) >= 5 and len({name[:1] for name in names}) >= 4)
 
 
-def alike(one: str, other: str) -> bool:
+def are_names_similar(one: str, other: str) -> bool:
     """Return whether two names differ by one replaced or one added character.
 
-    >>> alike("王桂芳", "王桂英"), alike("王桂芳", "王芳"), alike("王桂芳", "李建国"), alike("王芳", "李芳芳")
+    >>> are_names_similar("王桂芳", "王桂英"), are_names_similar("王桂芳", "王芳"), are_names_similar("王桂芳", "李建国"), are_names_similar("王芳", "李芳芳")
     (True, True, False, False)
     """
     short, long = sorted((one, other), key=len)
@@ -324,63 +347,67 @@ def alike(one: str, other: str) -> bool:
     return len(long) == len(short) + 1 and any(long[:at] + long[at + 1 :] == short for at in range(len(long)))
 
 
-def counts_rows(number: str) -> bool:
+def is_row_number(number: str) -> bool:
     """Return whether a list number is only a row counter, which the next list gives to somebody else.
 
-    >>> [counts_rows(number) for number in ("BG/GH/#17", "BG/GH/#A017", "BG/GH/#20230017")]
+    >>> [is_row_number(number) for number in ("BG/GH/#17", "BG/GH/#A017", "BG/GH/#20230017")]
     [True, False, False]
     """
     plain = number.rpartition("#")[2]
     return len(plain) <= 5 and plain.isdecimal() and plain[0] != "0"
 
 
-def keys(one: Said | Known) -> list[str]:
+def list_lookup_keys(one: PersonInRow | RegisteredPerson) -> list[str]:
     """Return a person's index keys: community and name, phone and name, list number, and bare name if gone.
 
-    >>> keys(Said("王桂芳", "BG/GH/3/201/", phone="110"))
+    >>> list_lookup_keys(PersonInRow("王桂芳", "BG/GH/3/201/", phone="110"))
     ['BG/GH/王桂芳', '110王桂芳', '王桂芳']
     """
-    anywhere = one.name if isinstance(one, Said) or one.left else ""
-    here, by_phone = community_path(one.path) + one.name, one.phone and one.phone + one.name
+    anywhere = one.name if isinstance(one, PersonInRow) or one.left else ""
+    here, by_phone = get_community_path(one.path) + one.name, one.phone and one.phone + one.name
     return list(filter(None, (here, by_phone, one.number, anywhere)))
 
 
-def _compare(said: Said, one: Known) -> _Facts:
+def _compare_fields(said: PersonInRow, one: RegisteredPerson) -> _FieldAgreement:
     born = one.year or (-1 if said.year and said.year > one.since else None)  # nobody is born after her registration
     same_list = said.number.partition("#")[0] == one.number.partition("#")[0]
-    return _Facts(
-        year=_agree(said.year, born),
-        door=_agree_on_door(said.path, one.path),
-        phone=_agree(said.phone, one.phone),
-        number=max(_agree(said.number, one.number), -1 if same_list and not counts_rows(said.number) else 0),
+    return _FieldAgreement(
+        year=_compare_values(said.year, born),
+        door=_compare_doors(said.path, one.path),
+        phone=_compare_values(said.phone, one.phone),
+        number=max(_compare_values(said.number, one.number), -1 if same_list and not is_row_number(said.number) else 0),
     )
 
 
-def _agree(one: object, other: object) -> int:
+def _compare_values(one: object, other: object) -> int:
     if not one or not other:
         return 0
     return 1 if one == other else -1
 
 
-def _agree_on_door(one: str, other: str) -> int:
+def _compare_doors(one: str, other: str) -> int:
     """Compare two address paths; a building neither agrees nor conflicts with a door in it."""
     if one == other:
-        return 1 if door_of(one) else 0
+        return 1 if get_door_path(one) else 0
     return 0 if one.startswith(other) or other.startswith(one) else -1
 
 
-def door_of(path: str) -> str:
+def get_door_path(path: str) -> str:
     """Return the path if it names a door or building, and "" if it names a whole community."""
-    return path if community_path(path) != path else ""
+    return path if get_community_path(path) != path else ""
 
 
-def _says_all(said: Said, one: Known) -> bool:
+def _matches_every_given_field(said: PersonInRow, one: RegisteredPerson) -> bool:
     """Return whether a record has every value the row gives, as after an earlier import of the same list."""
-    wanted = (bool(said.year), bool(door_of(said.path)), bool(said.phone))
-    return one.name == said.name and _compare(said, one)[:3] == wanted
+    wanted = (bool(said.year), bool(get_door_path(said.path)), bool(said.phone))
+    return one.name == said.name and _compare_fields(said, one)[:3] == wanted
 
 
-def _beyond_question(said: Said, one: Known) -> bool:
+def _is_certain_match(said: PersonInRow, one: RegisteredPerson) -> bool:
     """Return whether a current resident has the row's name, year and phone; 不是 then meant somebody else."""
-    here = one.pk > 0 and not one.left and community_path(one.path) == community_path(said.path)
-    return here and one.name == said.name and min(_agree(said.year, one.year), _agree(said.phone, one.phone)) > 0
+    here = one.pk > 0 and not one.left and get_community_path(one.path) == get_community_path(said.path)
+    return (
+        here
+        and one.name == said.name
+        and min(_compare_values(said.year, one.year), _compare_values(said.phone, one.phone)) > 0
+    )

@@ -2,20 +2,25 @@
 
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 
 register(
-    Entry(
+    MenuEntry(
         "people:list",
         pgettext_lazy("menu", "居民档案"),
-        Group.RESIDENTS,
+        MenuGroup.RESIDENTS,
         10,
         verbs=("people.read",),
         near=("/desk/cards/", "/desk/import/people/", "/desk/rights/"),
         tasks=("people.",),
     ),
-    Entry(
-        "people:list", pgettext_lazy("bar", "居民"), Group.BOTTOM_BAR, 40, verbs=("people.read",), icon="users-round"
+    MenuEntry(
+        "people:list",
+        pgettext_lazy("bar", "居民"),
+        MenuGroup.BOTTOM_BAR,
+        40,
+        verbs=("people.read",),
+        icon="users-round",
     ),
 )
-register(Entry("people:list", pgettext_lazy("menu", "查找居民"), Group.SHORTCUTS, 10))
+register(MenuEntry("people:list", pgettext_lazy("menu", "查找居民"), MenuGroup.SHORTCUTS, 10))

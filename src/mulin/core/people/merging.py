@@ -23,30 +23,30 @@ from django.db.models import Field, Model, QuerySet
 from django.utils.functional import Promise
 
 from mulin.core.gate import Viewer
-from mulin.core.labels import model_of, stored_label
+from mulin.core.labels import get_model_by_stored_label, get_stored_label
 from mulin.core.people.models import Person
 from mulin.core.registry import Registry
 
 Text = str | Promise
-Step = tuple[str, str, str | None, list[tuple[str | None, list[int]]]]  # model, field, new value, rows by old value
+UndoStep = tuple[str, str, str | None, list[tuple[str | None, list[int]]]]  # model, field, new value, rows by old value
 
 
 @dataclass
-class Merging:
+class MergeContext:
     """The state of a merge in progress, in which `other` is merged into `kept`."""
 
     kept: Person
     other: Person
     by: Viewer
     now: datetime
-    steps: list[Step] = field(default_factory=list)
+    steps: list[UndoStep] = field(default_factory=list)
     since: datetime | None = None  # while it is taken apart: when it was made
     said: list[str] = field(default_factory=list)  # what could not be put back, for the worker
     spared: set[tuple[type[Model], int]] = field(default_factory=set)
 
     def update_rows(self, rows: QuerySet[Any], **values: Any) -> None:
         """Update rows and record their old values; a row that the database refuses is left unchanged."""
-        change(self.steps, rows, values)
+        update_with_undo(self.steps, rows, values)
 
     def exclude_from_move(self, row: Model) -> None:
         """Leave a row with the record that is merged away."""
@@ -58,7 +58,7 @@ class Merging:
 
 
 @dataclass(frozen=True)
-class Figure:
+class RecordFigure:
     """One labelled count or value of a person's record, shown when two records are compared."""
 
     title: Text
@@ -66,7 +66,7 @@ class Figure:
 
 
 @dataclass(frozen=True)
-class Part:
+class MergeRules:
     """One app's rules for merging two records of a person.
 
     `moves` and `stays` are foreign keys to a person (`app.Model.field`): those pointed to the kept record,
@@ -79,115 +79,116 @@ class Part:
     moves: tuple[str, ...] = ()
     stays: tuple[str, ...] = ()
     names: tuple[str, ...] = ()
-    settle: Callable[[Merging], None] | None = None
-    apart: Callable[[Merging], None] | None = None
-    figures: Callable[[Person], Iterable[Figure]] | None = None
-    joined: Callable[[Merging], None] | None = None
-    parted: Callable[[Merging], None] | None = None
+    settle: Callable[[MergeContext], None] | None = None
+    apart: Callable[[MergeContext], None] | None = None
+    figures: Callable[[Person], Iterable[RecordFigure]] | None = None
+    joined: Callable[[MergeContext], None] | None = None
+    parted: Callable[[MergeContext], None] | None = None
 
 
-_parts: Registry[str, Part] = Registry()
+_parts: Registry[str, MergeRules] = Registry()
 
 
-def register(name: str, part: Part) -> None:
+def register(name: str, part: MergeRules) -> None:
     """Register an app's rules for merging two records of a person."""
     _parts.add(name, part)
 
 
-def parts() -> Collection[Part]:
+def list_merge_rules() -> Collection[MergeRules]:
     """Return every app's merge rules in order of registration, core first."""
     return _parts.values()
 
 
-def figures(person: Person) -> list[Figure]:
+def list_record_figures(person: Person) -> list[RecordFigure]:
     """Return every app's summary figures of a person's record, for comparing duplicates."""
-    return [one for part in parts() if part.figures is not None for one in part.figures(person)]
+    return [one for part in list_merge_rules() if part.figures is not None for one in part.figures(person)]
 
 
-def change(steps: list[Step], rows: QuerySet[Any], values: Mapping[str, Any]) -> None:
+def update_with_undo(steps: list[UndoStep], rows: QuerySet[Any], values: Mapping[str, Any]) -> None:
     """Update fields of rows and append their old values to `steps`."""
     model, keys = rows.model, list(rows.order_by("pk").values_list("pk", flat=True))
     for name, value in values.items():
-        column = _field(model, name)
-        before = dict(_every(model).filter(pk__in=keys).values_list("pk", column.attname))
+        column = _get_model_field(model, name)
+        before = dict(_get_unfiltered_queryset(model).filter(pk__in=keys).values_list("pk", column.attname))
         # Rows that the database refused are dropped, so that no undo step is recorded for them.
-        keys = [key for key in keys if key in _set(model, keys, name, value)]
+        keys = [key for key in keys if key in _update_where_allowed(model, keys, name, value)]
         old: dict[str | None, list[int]] = defaultdict(list)
         for key in keys:
-            old[_written(before[key])].append(key)
+            old[_serialize_value(before[key])].append(key)
         if old:
-            new = _written(value.pk if isinstance(value, Model) else value)
-            steps.append((stored_label(model), name, new, list(old.items())))
+            new = _serialize_value(value.pk if isinstance(value, Model) else value)
+            steps.append((get_stored_label(model), name, new, list(old.items())))
 
 
-def carry_over(merging: Merging) -> None:
+def apply_merge_rules(merging: MergeContext) -> None:
     """Apply every app's merge rules: resolve conflicts, move the references, then run the final hooks."""
     # Every app resolves its conflicts, or refuses, before any reference is moved.
-    for part in parts():
+    for part in list_merge_rules():
         if part.settle is not None:
             part.settle(merging)
-    for part in parts():
+    for part in list_merge_rules():
         for name in part.moves:
-            model, column = _named(name)
+            model, column = _resolve_field_label(name)
             spared = [key for kind, key in merging.spared if kind is model]
-            rows = _every(model).filter(**{column: merging.other.pk}).exclude(pk__in=spared)
+            rows = _get_unfiltered_queryset(model).filter(**{column: merging.other.pk}).exclude(pk__in=spared)
             merging.update_rows(rows, **{column: merging.kept})
         for name in part.names:
-            model, column = _named(name)
+            model, column = _resolve_field_label(name)
             merging.update_rows(
-                _every(model).filter(**{column: merging.other.uuid}), **{column: str(merging.kept.uuid)}
+                _get_unfiltered_queryset(model).filter(**{column: merging.other.uuid}),
+                **{column: str(merging.kept.uuid)},
             )
-    for part in parts():
+    for part in list_merge_rules():
         if part.joined is not None:
             part.joined(merging)
 
 
-def put_back(text: str) -> None:
+def undo_stored_steps(text: str) -> None:
     """Undo a merge's steps, given as stored JSON."""
-    undo(json.loads(text))
+    undo_recorded_steps(json.loads(text))
 
 
-def undo(steps: list[Step]) -> None:
+def undo_recorded_steps(steps: list[UndoStep]) -> None:
     """Restore the old values of recorded steps, last first; values that changed again since are kept."""
     for label, name, new, rows in reversed(steps):
-        model = model_of(label)
-        column = _field(model, name)
+        model = get_model_by_stored_label(label)
+        column = _get_model_field(model, name)
         for old, keys in rows:
-            same = _every(model).filter(pk__in=keys, **{name: _read(column, new)})
-            _set(model, list(same.values_list("pk", flat=True)), name, _read(column, old))
+            same = _get_unfiltered_queryset(model).filter(pk__in=keys, **{name: _deserialize_value(column, new)})
+            _update_where_allowed(model, list(same.values_list("pk", flat=True)), name, _deserialize_value(column, old))
 
 
-def _set(model: type[Model], keys: list[int], name: str, value: Any) -> set[int]:
+def _update_where_allowed(model: type[Model], keys: list[int], name: str, value: Any) -> set[int]:
     """Set a field on rows and return the primary keys of those the database accepted."""
     try:
         with transaction.atomic():
-            _every(model).filter(pk__in=keys).update(**{name: value})
+            _get_unfiltered_queryset(model).filter(pk__in=keys).update(**{name: value})
     except IntegrityError:
         if len(keys) == 1:
             return set()
         # One conflicting row fails the whole update, so retry row by row.
-        return {key for one in keys for key in _set(model, [one], name, value)}
+        return {key for one in keys for key in _update_where_allowed(model, [one], name, value)}
     return set(keys)
 
 
-def _every(model: type[Model]) -> QuerySet[Any]:
+def _get_unfiltered_queryset(model: type[Model]) -> QuerySet[Any]:
     rows: QuerySet[Any] = model._base_manager.all()  # noqa: SLF001 - public by name; merged records too
     return rows
 
 
-def _field(model: type[Model], name: str) -> Field[Any, Any]:
+def _get_model_field(model: type[Model], name: str) -> Field[Any, Any]:
     found: Field[Any, Any] = model._meta.get_field(name)  # type: ignore[assignment]  # noqa: SLF001 - Django's documented options
     return found
 
 
-def _named(name: str) -> tuple[type[Model], str]:
+def _resolve_field_label(name: str) -> tuple[type[Model], str]:
     label, _, column = name.rpartition(".")
     return apps.get_model(label), column
 
 
-def _written(value: Any) -> str | None:
+def _serialize_value(value: Any) -> str | None:
     return None if value is None else str(value)
 
 
-def _read(column: Field[Any, Any], text: str | None) -> Any:
+def _deserialize_value(column: Field[Any, Any], text: str | None) -> Any:
     return None if text is None else column.to_python(text)

@@ -16,20 +16,20 @@ from django.utils.translation import gettext_lazy, gettext_noop, pgettext
 
 from mulin.core.exports import Disclosure
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people import actions, merging, queries
-from mulin.core.people.actions.merging import CHOSEN, HOME
-from mulin.core.people.doubles import doubles
-from mulin.core.people.list_desk import list_resident_views
+from mulin.core.people.actions.merging import HOME, SELECTABLE_FIELDS
+from mulin.core.people.doubles import list_duplicate_pairs
+from mulin.core.people.list_desk import list_resident_tabs
 from mulin.core.people.models import Merge, Person
-from mulin.core.people.phone import digits, mask
-from mulin.core.people.record_desk import build_subject, get_person
-from mulin.core.people.sensitive import admit
+from mulin.core.people.phone import extract_phone_digits, mask_phone
+from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404
+from mulin.core.people.sensitive import authorize_sensitive_read
 from mulin.core.places.models import Kind
-from mulin.core.places.normal import name_key
-from mulin.core.places.queries import community_title, full_address
-from mulin.core.submit import press
-from mulin.core.typed import as_uuid
+from mulin.core.places.normal import build_name_key
+from mulin.core.places.queries import format_full_address, get_community_title
+from mulin.core.submit import refusal_as_message
+from mulin.core.typed import parse_uuid
 from mulin.core.workbench import Action, Cell, Column, Export, Link, Listing, SearchFilter, serve_action, serve_list
 
 FOUND = 20
@@ -37,11 +37,11 @@ SHORTEST = 7  # digits of a telephone number
 OTHER, BOTH = "other", "both"
 
 
-def _read_other(request: Request) -> UUID | None:
-    return as_uuid(request.POST.get(OTHER) or request.GET.get(OTHER, ""))
+def _parse_other_uuid(request: Request) -> UUID | None:
+    return parse_uuid(request.POST.get(OTHER) or request.GET.get(OTHER, ""))
 
 
-def _build_url(name: str, person: Person, other: Person) -> str:
+def _build_pair_url(name: str, person: Person, other: Person) -> str:
     return reverse(f"people:{name}", args=[person.uuid], query={OTHER: other.uuid})
 
 
@@ -50,9 +50,9 @@ def _build_record_cell(person: Person) -> Cell:
     door = person.place.title if person.place.kind == Kind.DOOR else ""
     born = _("%(year)s 年生") % {"year": person.birth_year} if person.birth_year else ""
     return Cell(
-        f"{community_title(person.place_path)} {door}".strip(),
+        f"{get_community_title(person.place_path)} {door}".strip(),
         href=reverse("people:person", args=[person.uuid]),
-        note=" · ".join(filter(None, (born, mask(person.phone)))),
+        note=" · ".join(filter(None, (born, mask_phone(person.phone)))),
         tags=((_("迁出或去世"), ""),)
         if person.left_on
         else ((pgettext("one person", "来宾"), ""),)
@@ -61,59 +61,63 @@ def _build_record_cell(person: Person) -> Cell:
     )
 
 
-def _disclose_pairs(pairs: list[tuple[Person, Person]]) -> Disclosure:
+def _build_pairs_disclosure(pairs: list[tuple[Person, Person]]) -> Disclosure:
     return Disclosure([person.uuid for pair in pairs for person in pair], "resident", gettext_noop("导出居民名单"))
 
 
-@page(verb="people.edit")
-def alike(request: Request) -> HttpResponse:
+@declare_page_access(verb="people.edit")
+def list_duplicate_records(request: Request) -> HttpResponse:
     """List pairs of records that are probably one person."""
     listing = Listing(
         title=gettext_lazy("疑似重复"),
         subtitle=_("身份证号相同；或者同名，且出生年份或电话相同"),
-        rows=doubles(request.viewer),
-        views=list_resident_views(request.viewer),
+        rows=list_duplicate_pairs(request.viewer),
+        views=list_resident_tabs(request.viewer),
         columns=[
             Column(gettext_lazy("姓名"), lambda pair: pair[0].name),
             Column(gettext_lazy("较早的档案"), lambda pair: _build_record_cell(pair[0])),
             Column(gettext_lazy("较新的档案"), lambda pair: _build_record_cell(pair[1])),
             Column(
                 _("是同一人"),
-                lambda pair: Cell(_("比对合并"), href=_build_url("same", *pair), style="button"),
+                lambda pair: Cell(_("比对合并"), href=_build_pair_url("same", *pair), style="button"),
                 exported=False,
             ),
             Column(
-                _("是两个人"), lambda pair: Cell(_("排除重复"), post=_build_url("different", *pair)), exported=False
+                _("是两个人"),
+                lambda pair: Cell(_("排除重复"), post=_build_pair_url("different", *pair)),
+                exported=False,
             ),
         ],
-        export=Export(_disclose_pairs),
+        export=Export(_build_pairs_disclosure),
         empty=_("没有疑似重复的档案"),
     )
     return serve_list(request, listing)
 
 
-@page(verb="people.edit", get=False, post=True)
-def different(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb="people.edit", get=False, post=True)
+def dismiss_duplicate_pair(request: Request, uuid: UUID) -> HttpResponse:
     """Record that two records are different people, so that the pair is not shown again."""
-    one, other = (get_person(request.viewer, key, "people.edit", guests=True) for key in (uuid, _read_other(request)))
-    with press(request, messages.WARNING):
-        actions.say_different(one=one, other=other, by=request.viewer, now=timezone.now())
+    one, other = (
+        get_person_or_404(request.viewer, key, "people.edit", guests=True) for key in (uuid, _parse_other_uuid(request))
+    )
+    with refusal_as_message(request, messages.WARNING):
+        actions.record_not_duplicates(one=one, other=other, by=request.viewer, now=timezone.now())
         messages.success(request, _("已排除：这是两个人，以后不再提示。"))
     return redirect("people:person", one.uuid) if one.guest else redirect("people:doubles")
 
 
-@page(verb="people.edit", post=True)
-def same(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb="people.edit", post=True)
+def compare_and_merge_people(request: Request, uuid: UUID) -> HttpResponse:
     """Search for a person's duplicate record; once one is chosen, compare and merge the two."""
-    viewer, person = request.viewer, get_person(request.viewer, uuid, "people.edit", guests=True)
-    if (chosen := _read_other(request)) is None:
-        return _serve_candidates(request, person)
-    other = get_person(viewer, chosen, "people.edit", guests=True)
+    viewer, person = request.viewer, get_person_or_404(request.viewer, uuid, "people.edit", guests=True)
+    if (chosen := _parse_other_uuid(request)) is None:
+        return _serve_merge_candidates(request, person)
+    other = get_person_or_404(viewer, chosen, "people.edit", guests=True)
     if person.guest and not other.guest:  # the resident's record is the one that stays
         person, other = other, person
 
     def run(_form: object) -> None:
-        taken = [name for name in CHOSEN if request.POST.get(name) == OTHER]
+        taken = [name for name in SELECTABLE_FIELDS if request.POST.get(name) == OTHER]
         two = request.POST.get(HOME) == BOTH
         actions.merge_people(keep=person, other=other, taken=taken, two_homes=two, by=viewer, now=timezone.now())
 
@@ -124,29 +128,33 @@ def same(request: Request, uuid: UUID) -> HttpResponse:
         note=_("合并后只留一份档案：两张邻里卡都能用，爱心储蓄卡的时间相加，开会只算一人。合并错了可以撤销。"),
         success=_("已合并。合并错了，可以在“已合并的档案”里撤销。"),
     )
-    facts = _facts(person, other, request.POST or request.GET, viewer)
+    facts = _build_comparison_rows(person, other, request.POST or request.GET, viewer)
     return serve_action(
-        request, build_subject(person, other=other, facts=facts, figures=_figures(person, other)), action
+        request,
+        build_person_page_subject(person, other=other, facts=facts, figures=_build_figure_rows(person, other)),
+        action,
     )
 
 
-def _serve_candidates(request: Request, person: Person) -> HttpResponse:
+def _serve_merge_candidates(request: Request, person: Person) -> HttpResponse:
     viewer = request.viewer
     listing = Listing(
         title=_("合并重复档案"),
         subtitle=_("先找到%(name)s的另一份档案，迁出的也查得到") % {"name": person.name},
         parent=Link(person.name, reverse("people:person", args=[person.uuid])),
-        rows=_find_candidates(person, person.name, viewer),
+        rows=_find_merge_candidates(person, person.name, viewer),
         filters=[
             SearchFilter(
-                _("姓名、首字母、门牌、电话或卡号"), apply=lambda _rows, words: _find_candidates(person, words, viewer)
+                _("姓名、首字母、门牌、电话或卡号"),
+                apply=lambda _rows, words: _find_merge_candidates(person, words, viewer),
             )
         ],
         columns=[
             Column(_("姓名"), "name"),
             Column(_("档案"), _build_record_cell),
             Column(
-                _("是同一人"), lambda one: Cell(_("比对合并"), href=_build_url("same", person, one), style="button")
+                _("是同一人"),
+                lambda one: Cell(_("比对合并"), href=_build_pair_url("same", person, one), style="button"),
             ),
         ],
         export=None,
@@ -155,40 +163,40 @@ def _serve_candidates(request: Request, person: Person) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _find_candidates(person: Person, words: str, viewer: Viewer) -> list[Person]:
+def _find_merge_candidates(person: Person, words: str, viewer: Viewer) -> list[Person]:
     """Return the other records that match a typed name, door, card or telephone."""
     mine = Person.with_guests.filter(viewer.build_scope_filter("people.edit")).exclude(pk=person.pk)
-    number = digits(words)
+    number = extract_phone_digits(words)
     called = mine.filter(phone__in={words.strip(), number}) if len(number) >= SHORTEST else mine.none()
     rows = (
-        queries.search(words, viewer=viewer, gone=True)
+        queries.search_people(words, viewer=viewer, gone=True)
         .filter(viewer.build_scope_filter("people.edit"))
         .exclude(pk=person.pk)
     )
-    guests = mine.filter(guest=True, name_key=name_key(words)).select_related("place").order_by("pk")
+    guests = mine.filter(guest=True, name_key=build_name_key(words)).select_related("place").order_by("pk")
     return list(called.select_related("place").order_by("pk")[:FOUND]) or [*rows[:FOUND], *guests[:FOUND]]
 
 
-def _admit_both(person: Person, other: Person, viewer: Viewer) -> bool:
+def _authorize_ethnicity_of_both(person: Person, other: Person, viewer: Viewer) -> bool:
     both, purpose = [person, other], gettext_noop("比对重复的档案")
-    return admit(both, field="ethnicity", purpose=purpose, viewer=viewer, now=timezone.now()) == both
+    return authorize_sensitive_read(both, field="ethnicity", purpose=purpose, viewer=viewer, now=timezone.now()) == both
 
 
-def _facts(person: Person, other: Person, asked: Any, viewer: Viewer) -> list[dict[str, Any]]:
+def _build_comparison_rows(person: Person, other: Person, asked: Any, viewer: Viewer) -> list[dict[str, Any]]:
     """Return the values of two records side by side, and which of each is kept by default."""
     came_back = person.left_on is not None and other.left_on is None
     titles = {"name": _("姓名"), HOME: _("住址"), "phone": _("电话"), "birth_year": _("出生年份")}
     if person.birth_date or other.birth_date:
         titles["birth_year"] = _("出生日期")
     more = {"sex": _("性别"), "relation": _("与户主关系"), "hukou_kind": _("户籍类别"), "hukou_address": _("户籍地址")}
-    if (person.ethnicity or other.ethnicity) and _admit_both(person, other, viewer):
+    if (person.ethnicity or other.ethnicity) and _authorize_ethnicity_of_both(person, other, viewer):
         more["ethnicity"] = _("民族")
     titles |= {name: title for name, title in more.items() if getattr(person, name) or getattr(other, name)}
     rows = []
     for name, title in titles.items():
-        own, theirs = (_fact(row, name) for row in (person, other))
+        own, theirs = (_format_person_field(row, name) for row in (person, other))
         taken = asked[name] == OTHER if name in asked else bool(theirs and (not own or (name == HOME and came_back)))
-        differ = _compared(person, name) != _compared(other, name) or own != theirs
+        differ = _get_comparable_value(person, name) != _get_comparable_value(other, name) or own != theirs
         choose = differ and bool(own and theirs)
         two = choose and name == HOME and person.left_on is None and other.left_on is None
         both = {"offered": two, "taken": two and asked.get(name) == BOTH}
@@ -198,16 +206,16 @@ def _facts(person: Person, other: Person, asked: Any, viewer: Viewer) -> list[di
     return rows
 
 
-def _compared(person: Person, name: str) -> Any:
-    return digits(person.phone) if name == "phone" else getattr(person, CHOSEN[name][0])
+def _get_comparable_value(person: Person, name: str) -> Any:
+    return extract_phone_digits(person.phone) if name == "phone" else getattr(person, SELECTABLE_FIELDS[name][0])
 
 
-def _fact(person: Person, name: str) -> str:
+def _format_person_field(person: Person, name: str) -> str:
     if name == HOME:
-        home = "" if person.guest else full_address(person.place)
+        home = "" if person.guest else format_full_address(person.place)
         return _("%(home)s（已经搬走）") % {"home": home} if person.left_on else home
     worded = {
-        "phone": mask(person.phone),
+        "phone": mask_phone(person.phone),
         "birth_year": person.birth_date or person.birth_year,
         "sex": person.get_sex_display(),
         "relation": person.get_relation_display(),
@@ -216,17 +224,17 @@ def _fact(person: Person, name: str) -> str:
     return str(worded.get(name, getattr(person, name)) or "")
 
 
-def _figures(person: Person, other: Person) -> list[tuple[Any, Any, Any]]:
-    own, theirs = ({str(one.title): one.value for one in merging.figures(row)} for row in (person, other))
+def _build_figure_rows(person: Person, other: Person) -> list[tuple[Any, Any, Any]]:
+    own, theirs = ({str(one.title): one.value for one in merging.list_record_figures(row)} for row in (person, other))
     rows = [(title, own.get(title, 0), theirs.get(title, 0)) for title in own | theirs]
     return [row for row in rows if row[1] or row[2]]
 
 
-@page(verb="people.edit", post=True)
-def apart(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb="people.edit", post=True)
+def undo_person_merge(request: Request, uuid: UUID) -> HttpResponse:
     """Undo a merge, or with `left` only remove the person's second home."""
     viewer, now = request.viewer, timezone.now()
-    person, chosen = get_person(viewer, uuid, "people.edit", guests=True), _read_other(request)
+    person, chosen = get_person_or_404(viewer, uuid, "people.edit", guests=True), _parse_other_uuid(request)
     merges = Merge.objects.filter(other__merged_into=person).select_related("other__place").order_by("-pk")
     merge = (
         merges.filter(other__uuid=chosen) if chosen else merges.none() if request.method == "POST" else merges
@@ -234,16 +242,18 @@ def apart(request: Request, uuid: UUID) -> HttpResponse:
     if merge is None:
         messages.warning(request, _("这两份档案已经分开了。"))
         return redirect("people:person", uuid)
-    names = {"name": person.name, "other": merge.other.name, "home": full_address(merge.other.place)}
+    names = {"name": person.name, "other": merge.other.name, "home": format_full_address(merge.other.place)}
     if "left" in request.POST or "left" in request.GET:
         action = Action(
             _("注销第二住址"),
-            lambda _form: actions.leave_second_home(merge=merge, by=viewer, now=now),
+            lambda _form: actions.remove_second_home(merge=merge, by=viewer, now=now),
             note=_("%(name)s不再住在%(home)s，那里的社工不再看得到这份档案。") % names,
             fields="people/merge_chosen.html",
         )
     else:
-        part = partial(actions.take_apart, merge=merge, by=viewer, now=now, report=partial(messages.warning, request))
+        part = partial(
+            actions.unmerge_people, merge=merge, by=viewer, now=now, report=partial(messages.warning, request)
+        )
         action = Action(
             _("撤销合并"),
             lambda _form: redirect("people:person", part().uuid),
@@ -251,4 +261,4 @@ def apart(request: Request, uuid: UUID) -> HttpResponse:
             success=_("已撤销合并。"),
             fields="people/merge_chosen.html",
         )
-    return serve_action(request, build_subject(person, other=merge.other), action)
+    return serve_action(request, build_person_page_subject(person, other=merge.other), action)

@@ -33,14 +33,14 @@ class Household(models.Model):
         constraints = [models.UniqueConstraint(fields=["door", "label"], name="household_label_at_door")]
 
 
-class Registered(models.Manager["Person"]):
+class ResidentManager(models.Manager["Person"]):
     """The default manager: one row per resident, without guests or records merged into another."""
 
     def get_queryset(self) -> models.QuerySet[Person]:
         return super().get_queryset().filter(merged_into=None, guest=False)
 
 
-class WithGuests(models.Manager["Person"]):
+class ResidentAndGuestManager(models.Manager["Person"]):
     """A manager with one row per resident or guest, without records merged into another."""
 
     def get_queryset(self) -> models.QuerySet[Person]:
@@ -82,8 +82,8 @@ class Person(models.Model):
     merged_into = models.ForeignKey("self", on_delete=models.CASCADE, null=True, blank=True, related_name="+")
     guest = models.BooleanField(default=False, db_default=False)
 
-    objects = Registered()
-    with_guests = WithGuests()
+    objects = ResidentManager()
+    with_guests = ResidentAndGuestManager()
     records = models.Manager()
 
     def __str__(self) -> str:

@@ -12,30 +12,30 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people import guests
-from mulin.core.people.marks import list_due_marks
+from mulin.core.people.marks import list_marks_due_for_review
 from mulin.core.people.models import APPROVE, SENSITIVE, DataRequest, MarkKind, Vacancy
 from mulin.core.records import owed
 
 
-def _open(viewer: Viewer, _now: datetime) -> QuerySet[DataRequest]:
+def _list_open_data_requests(viewer: Viewer, _now: datetime) -> QuerySet[DataRequest]:
     """Return the open data requests a viewer must answer; erasures only with the permission to erase."""
-    rows = gate.visible(DataRequest.objects.filter(state=DataRequest.State.OPEN), viewer, "list")
+    rows = gate.filter_visible(DataRequest.objects.filter(state=DataRequest.State.OPEN), viewer, "list")
     rows = rows.filter(viewer.build_scope_filter("people.edit"))
     return rows.exclude(kind=DataRequest.Kind.ERASURE) | rows.filter(viewer.build_scope_filter("people.erase"))
 
 
-def _list_proposals(viewer: Viewer, _now: datetime) -> QuerySet[MarkKind]:
-    rows = gate.visible(MarkKind.objects.filter(approved_at=None, retired_at=None), viewer, "list")
+def _list_mark_kinds_to_approve(viewer: Viewer, _now: datetime) -> QuerySet[MarkKind]:
+    rows = gate.filter_visible(MarkKind.objects.filter(approved_at=None, retired_at=None), viewer, "list")
     return rows.filter(viewer.build_scope_filter(APPROVE)).exclude(proposed_by=viewer.ref)
 
 
-def register() -> None:
+def register_tasks() -> None:
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="people.request",
             title=_("答复资料申请"),
             verb="people.edit",
-            rows=_open,
+            rows=_list_open_data_requests,
             day="due_on",
             text="thread__number",
             key="uuid",
@@ -47,11 +47,11 @@ def register() -> None:
         )
     )
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="people.vacancy",
             title=_("找人接替"),
             verb="people.read",
-            rows=lambda viewer, _now: gate.visible(Vacancy.objects.all(), viewer, "list"),
+            rows=lambda viewer, _now: gate.filter_visible(Vacancy.objects.all(), viewer, "list"),
             day="opened_at",
             due=lambda day: day + timedelta(days=7),
             text="title",
@@ -61,11 +61,13 @@ def register() -> None:
         )
     )
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="people.guest",
             title=_("核实来宾是不是同名的居民"),
             verb="people.edit",
-            rows=lambda viewer, _now: guests.list_possible_residents().filter(viewer.build_scope_filter("people.edit")),
+            rows=lambda viewer, _now: guests.list_guests_with_namesakes().filter(
+                viewer.build_scope_filter("people.edit")
+            ),
             day="added_at",
             due=lambda day: day + timedelta(days=3),
             text="place__name",
@@ -76,11 +78,11 @@ def register() -> None:
         )
     )
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="people.mark",
             title=_("核实居民标签"),
             verb=SENSITIVE,
-            rows=list_due_marks,
+            rows=list_marks_due_for_review,
             day="check_due_on",
             text=Value(""),
             key="uuid",
@@ -94,11 +96,11 @@ def register() -> None:
         )
     )
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="people.mark_kind",
             title=_("审核自设标签"),
             verb=APPROVE,
-            rows=_list_proposals,
+            rows=_list_mark_kinds_to_approve,
             day="proposed_at",
             due=lambda day: day + timedelta(days=7),
             text="name",

@@ -10,29 +10,40 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.core.people import life_events
-from mulin.core.people.life_events import Back, Departing, Gone, Link, Merged, Part, ends, stays
+from mulin.core.people.life_events import (
+    DepartureContext,
+    LifeEventHandlers,
+    OnDeparture,
+    OnMerge,
+    OnUndo,
+    PersonLink,
+    build_ending_link,
+    build_unchanged_link,
+)
 from mulin.core.people.models import Consent, Delegation, Person, Proof
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 
-def name_proxy_vacancy(principal: Person) -> str:
+def build_delegate_vacancy_key(principal: Person) -> str:
     """Return the `Vacancy.subject` of the task to find a person a new delegate."""
     return f"proxy:{principal.uuid}"
 
 
-def _find_running(now: datetime) -> QuerySet[Delegation]:
+def _list_active_delegations(now: datetime) -> QuerySet[Delegation]:
     """Return the delegations that can still be ended; one that ends on its first day cannot end sooner."""
-    return Delegation.objects.filter(Q(ends_on=None) | Q(ends_on__gt=local_day(now)) & Q(ends_on__gt=F("starts_on")))
+    return Delegation.objects.filter(
+        Q(ends_on=None) | Q(ends_on__gt=to_local_date(now)) & Q(ends_on__gt=F("starts_on"))
+    )
 
 
-def _end_delegations(work: Departing) -> None:
+def _end_delegations(work: DepartureContext) -> None:
     # A principal who only moved away may still send a delegate to the counter; a death ends that too.
     hers = Q(delegate=work.person) | (Q(principal=work.person) if work.died else Q(pk__in=[]))
-    for row in _find_running(work.now).filter(hers).select_related("principal").order_by("pk"):
+    for row in _list_active_delegations(work.now).filter(hers).select_related("principal").order_by("pk"):
         # A yes that the proxy gave counts only if the delegation covered its day.
         given = Consent.objects.filter(person=row.principal, given_by=row.delegate_id).aggregate(at=Max("given_at"))
         last = max(
-            row.starts_on, work.day - timedelta(days=1), local_day(given["at"]) if given["at"] else row.starts_on
+            row.starts_on, work.day - timedelta(days=1), to_local_date(given["at"]) if given["at"] else row.starts_on
         )
         work.update_rows(Delegation.objects.filter(pk=row.pk), ends_on=last)
         principal = row.principal
@@ -43,7 +54,7 @@ def _end_delegations(work: Departing) -> None:
                 undone="先前通知错了：您的委托照旧有效。",
             )
             work.open_vacancy(
-                name_proxy_vacancy(principal),
+                build_delegate_vacancy_key(principal),
                 "委托代办的人",
                 place_path=principal.place_path,
                 url=reverse("people:entrust", args=[principal.uuid]),
@@ -52,47 +63,53 @@ def _end_delegations(work: Departing) -> None:
             )
 
 
-def _preview(person: Person, now: datetime) -> Iterator[str]:
-    if n := _find_running(now).filter(delegate=person).values("principal").distinct().count():
+def _preview_ending_delegations(person: Person, now: datetime) -> Iterator[str]:
+    if n := _list_active_delegations(now).filter(delegate=person).values("principal").distinct().count():
         yield _("替别人代办：%(n)s 位") % {"n": n}
 
 
-def register() -> None:
+def register_life_events() -> None:
     of_records = "it is about the records, not about her life"
     links = (
         *(
-            stays(f"people.{key}", of_records, Merged.STAYS)
+            build_unchanged_link(f"people.{key}", of_records, OnMerge.STAYS)
             for key in ("Merge.other", "Merge.kept", "Different.one", "Different.other")
         ),
-        stays("people.Person.merged_into", of_records),
-        stays("people.Departure.person", "it is the record of the departure"),
-        stays("people.Vacancy.person", "a worker closes it"),
-        stays("people.Consent.person", "only she, or an erasure, takes a yes back", Merged.ONE),
-        stays("people.Consent.given_by", "it counts for the day on which it was given"),
-        stays("people.DataRequest.person", "it must still be answered"),
-        stays("people.DataRequest.delegate", "it says who came"),
-        stays("people.IdentityNumber.person", "it finds her record if she returns", Merged.ONE),
-        stays("people.Mark.person", "it says what held while she lived here", Merged.ONE),
-        stays("people.HandoverSubject.person", "it says where her data went"),
-        ends("people.Delegation.delegate", "the principal is told, and a worker asks for another", _find_running),
-        Link(
-            key="people.Delegation.principal",
-            left=Gone.STAYS,
-            died=Gone.ENDS,
-            back=Back.RESTORED,
-            merged=Merged.MOVES,
-            why="whoever has moved away may still send her proxy to the counter",
-            running=_find_running,
+        build_unchanged_link("people.Person.merged_into", of_records),
+        build_unchanged_link("people.Departure.person", "it is the record of the departure"),
+        build_unchanged_link("people.Vacancy.person", "a worker closes it"),
+        build_unchanged_link("people.Consent.person", "only she, or an erasure, takes a yes back", OnMerge.ONE),
+        build_unchanged_link("people.Consent.given_by", "it counts for the day on which it was given"),
+        build_unchanged_link("people.DataRequest.person", "it must still be answered"),
+        build_unchanged_link("people.DataRequest.delegate", "it says who came"),
+        build_unchanged_link("people.IdentityNumber.person", "it finds her record if she returns", OnMerge.ONE),
+        build_unchanged_link("people.Mark.person", "it says what held while she lived here", OnMerge.ONE),
+        build_unchanged_link("people.HandoverSubject.person", "it says where her data went"),
+        build_ending_link(
+            "people.Delegation.delegate",
+            "the principal is told, and a worker asks for another",
+            _list_active_delegations,
         ),
-        Link(
+        PersonLink(
+            key="people.Delegation.principal",
+            left=OnDeparture.STAYS,
+            died=OnDeparture.ENDS,
+            back=OnUndo.RESTORED,
+            merged=OnMerge.MOVES,
+            why="whoever has moved away may still send her proxy to the counter",
+            running=_list_active_delegations,
+        ),
+        PersonLink(
             key="people.Proof.person",
-            left=Gone.STAYS,
-            died=Gone.STAYS,
-            back=Back.UNTOUCHED,
-            merged=Merged.ONE,
+            left=OnDeparture.STAYS,
+            died=OnDeparture.STAYS,
+            back=OnUndo.UNTOUCHED,
+            merged=OnMerge.ONE,
             why="a printed certificate can always be checked",
             running=lambda _now: Proof.objects.filter(thread__isnull=False),
             once=("thread", "times", "minutes"),
         ),
     )
-    life_events.register("people", Part(links, end=_end_delegations, dated=True, preview=_preview))
+    life_events.register(
+        "people", LifeEventHandlers(links, end=_end_delegations, dated=True, preview=_preview_ending_delegations)
+    )

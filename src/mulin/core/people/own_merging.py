@@ -8,25 +8,25 @@ from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.core.people import merging
-from mulin.core.people.merging import Figure, Merging, Part
+from mulin.core.people.merging import MergeContext, MergeRules, RecordFigure
 from mulin.core.people.models import Consent, DataRequest, Delegation, Person, Proof
-from mulin.core.records.days import local_day
-from mulin.core.refusals import need
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require
 
 
-def _settle(work: Merging) -> None:
-    both, today = (work.kept, work.other), local_day(work.now)
+def _resolve_merge_conflicts(work: MergeContext) -> None:
+    both, today = (work.kept, work.other), to_local_date(work.now)
     running = Q(ends_on=None) | Q(ends_on__gte=today)
     trusts = Delegation.objects.filter(running, principal__in=both, delegate__in=both)
-    need(not trusts.exists(), _("其中一份登记委托了另一份。一个人不能委托自己：请先结束这个委托。"))
+    require(not trusts.exists(), _("其中一份登记委托了另一份。一个人不能委托自己：请先结束这个委托。"))
     erasure = DataRequest.objects.filter(person__in=both, kind=DataRequest.Kind.ERASURE, state=DataRequest.State.OPEN)
-    need(not erasure.exists(), _("其中一份登记有一份删除资料的申请还没有答复。请先答复，再并。"))
-    _heed_no(work, work.kept, work.other)
-    _heed_no(work, work.other, work.kept)
+    require(not erasure.exists(), _("其中一份登记有一份删除资料的申请还没有答复。请先答复，再并。"))
+    _apply_later_withdrawals(work, work.kept, work.other)
+    _apply_later_withdrawals(work, work.other, work.kept)
     _keep_one_certificate(work)
 
 
-def _keep_one_certificate(work: Merging) -> None:
+def _keep_one_certificate(work: MergeContext) -> None:
     """Keep the fuller of two certificates for one course; verifying the other number then reports that."""
     rows = list(Proof.objects.filter(person__in=(work.kept, work.other), thread__isnull=False).order_by("pk"))
     latest = {(row.thread_id, row.person_id): row for row in rows}
@@ -37,7 +37,7 @@ def _keep_one_certificate(work: Merging) -> None:
             work.update_rows(Proof.objects.filter(pk=row.pk, person=work.kept), person=work.other)
 
 
-def _heed_no(work: Merging, one: Person, other: Person) -> None:
+def _apply_later_withdrawals(work: MergeContext, one: Person, other: Person) -> None:
     """Withdraw a consent in one record if the other record shows that it was withdrawn later."""
     for no in Consent.objects.filter(person=other, withdrawn_at__isnull=False).order_by("pk"):
         yes = Consent.objects.filter(person=one, purpose=no.purpose, withdrawn_at=None, given_at__lte=no.withdrawn_at)
@@ -48,14 +48,14 @@ def _heed_no(work: Merging, one: Person, other: Person) -> None:
             work.update_rows(yes.filter(subject=no.subject), withdrawn_at=work.now)
 
 
-def _figures(person: Person) -> Iterator[Figure]:
-    yield Figure(_("同意过的事"), person.consents.filter(withdrawn_at=None).count())
+def _list_consent_figures(person: Person) -> Iterator[RecordFigure]:
+    yield RecordFigure(_("同意过的事"), person.consents.filter(withdrawn_at=None).count())
 
 
-def register() -> None:
+def register_merging() -> None:
     merging.register(
         "people",
-        Part(
+        MergeRules(
             moves=(
                 "people.Consent.person",
                 "people.Consent.given_by",
@@ -69,7 +69,7 @@ def register() -> None:
                 "people.Vacancy.person",
             ),
             stays=("people.Merge.other", "people.Merge.kept", "people.Different.one", "people.Different.other"),
-            settle=_settle,
-            figures=_figures,
+            settle=_resolve_merge_conflicts,
+            figures=_list_consent_figures,
         ),
     )

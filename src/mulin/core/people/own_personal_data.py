@@ -13,21 +13,21 @@ from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.departures import has_died
 from mulin.core.people.models import Consent, DataRequest, Delegation, Person
-from mulin.core.people.personal_data import Done, Fate, Row
-from mulin.core.places.queries import full_address
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.places.queries import format_full_address
 from mulin.core.records import sealed
 from mulin.core.records.models import Sealed
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 
 LAST = 100  # the rank of the person herself
 ENDED = ("people.Departure", "people.Vacancy")
 
 
-def _person(person: Person) -> Iterator[Row]:
+def _list_person_data(person: Person) -> Iterator[PersonalDataRow]:
     where = _("来宾登记") if person.guest else _("居民登记")
     facts = [
         (_("姓名"), person.name),
-        (_("登记的社区") if person.guest else _("住在"), full_address(person.place)),
+        (_("登记的社区") if person.guest else _("住在"), format_full_address(person.place)),
         (_("电话"), person.phone),
         (_("出生年份"), str(person.birth_year or "")),
         (_("出生日期"), person.birth_date.isoformat() if person.birth_date else ""),
@@ -44,26 +44,26 @@ def _person(person: Person) -> Iterator[Row]:
     ]
     for what, text in facts:
         if text:
-            yield Row(person.added_at, what, text, where)
+            yield PersonalDataRow(person.added_at, what, text, where)
     if person.household is not None:
         others = person.household.people.exclude(pk=person.pk).order_by("pk").values_list("name", flat=True)
-        yield Row(person.added_at, _("同住的人"), _("、").join(others) or _("只有一个人"), where)
+        yield PersonalDataRow(person.added_at, _("同住的人"), _("、").join(others) or _("只有一个人"), where)
 
 
-def _fate(person: Person) -> Iterator[Fate]:  # noqa: ARG001
-    yield Fate(rows=True)
+def _preview_person_erasure(person: Person) -> Iterator[ErasureOutcome]:  # noqa: ARG001
+    yield ErasureOutcome(rows=True)
 
 
-def _forget_person(person: Person, by: Viewer, now: datetime) -> Done:  # noqa: ARG001
-    count = sum(1 for _row in _person(person))
+def _erase_person_record(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+    count = sum(1 for _row in _list_person_data(person))
     household = person.household
     Person.records.filter(pk=person.pk).delete()
     if household is not None and not household.people.exists():
         household.delete()
-    return Done(count)
+    return ErasureResult(count)
 
 
-def _consents(person: Person) -> Iterator[Row]:
+def _list_consent_data(person: Person) -> Iterator[PersonalDataRow]:
     where = _("同意和收回")
     for row in person.consents.select_related("given_by").order_by("pk"):
         said = [str(row.get_purpose_display()), row.subject, row.wording]
@@ -71,122 +71,124 @@ def _consents(person: Person) -> Iterator[Row]:
             said.append(_("%(name)s代为同意") % {"name": row.given_by.name})
         if row.withdrawn_at:
             said.append(_("%(day)s收回") % {"day": row.withdrawn_at.date().isoformat()})
-        yield Row(row.given_at, _("同意过的事"), " · ".join(part for part in said if part), where)
+        yield PersonalDataRow(row.given_at, _("同意过的事"), " · ".join(part for part in said if part), where)
 
 
-def _fate_of_consents(person: Person) -> Iterator[Fate]:
-    yield Fate(person.consents.all())
+def _preview_consent_erasure(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(person.consents.all())
 
 
-def _forget_consents(person: Person, by: Viewer, now: datetime) -> Done:  # noqa: ARG001
+def _erase_consents(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
     """Delete a person's consents, and withdraw those given for others, whose giver could no longer be shown."""
     Consent.objects.filter(given_by=person, withdrawn_at=None).exclude(person=person).update(withdrawn_at=now)
-    return Done(person.consents.all().delete()[0])
+    return ErasureResult(person.consents.all().delete()[0])
 
 
-def _delegations(person: Person) -> Iterator[Row]:
-    from mulin.core.people.actions.delegations import ENTRUSTABLE  # noqa: PLC0415 - actions import this
+def _list_delegation_data(person: Person) -> Iterator[PersonalDataRow]:
+    from mulin.core.people.actions.delegations import DELEGABLE_PURPOSES  # noqa: PLC0415 - actions import this
 
-    names = dict(ENTRUSTABLE)
+    names = dict(DELEGABLE_PURPOSES)
     for row in person.delegations_given.select_related("delegate").order_by("pk"):
-        yield Row(row.starts_on, _("委托别人"), _entrusted(row, row.delegate, names), _("委托"))
+        yield PersonalDataRow(row.starts_on, _("委托别人"), _describe_delegation(row, row.delegate, names), _("委托"))
     for row in person.delegations_held.select_related("principal").order_by("pk"):
-        yield Row(row.starts_on, _("受别人委托"), _entrusted(row, row.principal, names), _("委托"))
+        yield PersonalDataRow(
+            row.starts_on, _("受别人委托"), _describe_delegation(row, row.principal, names), _("委托")
+        )
 
 
-def _fate_of_delegations(person: Person) -> Iterator[Fate]:
-    yield Fate(Delegation.objects.filter(Q(principal=person) | Q(delegate=person)))
+def _preview_delegation_erasure(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(Delegation.objects.filter(Q(principal=person) | Q(delegate=person)))
 
 
-def _entrusted(row: Delegation, other: Person, names: Mapping[str, object]) -> str:
+def _describe_delegation(row: Delegation, other: Person, names: Mapping[str, object]) -> str:
     purposes = _("、").join(str(names[code]) for code in row.purposes.split(",") if code in names)
     until = row.ends_on.isoformat() if row.ends_on else _("长期")
     said = _("%(name)s：%(purposes)s（%(start)s — %(until)s）")
     return said % {"name": other.name, "purposes": purposes, "start": row.starts_on.isoformat(), "until": until}
 
 
-def _forget_delegations(person: Person, by: Viewer, now: datetime) -> Done:  # noqa: ARG001
-    return Done(person.delegations_given.all().delete()[0] + person.delegations_held.all().delete()[0])
+def _erase_delegations(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+    return ErasureResult(person.delegations_given.all().delete()[0] + person.delegations_held.all().delete()[0])
 
 
-def _request_stays() -> str:
+def _describe_request_retention() -> str:
     return _("什么时候申请、怎么答复的，法律要求留三年；写的字和名字会删掉")
 
 
-def _requests(person: Person) -> Iterator[Row]:
-    stays = _request_stays()
+def _list_data_request_rows(person: Person) -> Iterator[PersonalDataRow]:
+    stays = _describe_request_retention()
     rows = person.data_requests.select_related("thread", "words", "reason", "delegate").order_by("pk")
     for row in rows:
         said = [str(row.get_kind_display()), str(row.get_state_display())]
         if row.delegate:
             said.append(_("%(name)s来办") % {"name": row.delegate.name})
-        yield Row(row.asked_at, _("资料申请"), " · ".join(said), row.thread.number, stays)
+        yield PersonalDataRow(row.asked_at, _("资料申请"), " · ".join(said), row.thread.number, stays)
         for what, text in ((_("申请里写的"), row.words), (_("没有同意的理由"), row.reason)):
             if text is not None and text.text:
-                yield Row(row.asked_at, what, text.text, row.thread.number)
+                yield PersonalDataRow(row.asked_at, what, text.text, row.thread.number)
 
 
-def _fate_of_requests(person: Person) -> Iterator[Fate]:
-    yield Fate(person.data_requests.all(), _request_stays())
-    yield Fate(person.data_requests.filter(Q(words__text__gt="") | Q(reason__text__gt="")))
+def _preview_data_request_erasure(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(person.data_requests.all(), _describe_request_retention())
+    yield ErasureOutcome(person.data_requests.filter(Q(words__text__gt="") | Q(reason__text__gt="")))
 
 
-def _forget_requests(person: Person, by: Viewer, now: datetime) -> Done:
+def _erase_data_requests(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     gone = 0
     rows = list(person.data_requests.select_related("thread", "words", "reason").order_by("pk"))
     for row in rows:
-        gone += forget_words(row, by=by, now=now)
+        gone += erase_data_request_texts(row, by=by, now=now)
     DataRequest.objects.filter(delegate=person).update(delegate=None)
-    reasons = [line.stays for line in _requests(person)]
-    return Done(gone, tuple(personal_data.kept(reasons)))
+    reasons = [line.stays for line in _list_data_request_rows(person)]
+    return ErasureResult(gone, tuple(personal_data.count_retention_reasons(reasons)))
 
 
-def forget_words(row: DataRequest, *, by: Viewer, now: datetime) -> int:
+def erase_data_request_texts(row: DataRequest, *, by: Viewer, now: datetime) -> int:
     """Shred the sealed texts of a data request and its answer, and return how many."""
     texts: list[Sealed] = [text for text in (row.words, row.reason) if text is not None and text.shredded_at is None]
     if texts:
-        with writing(by=by, now=now) as writer:
+        with write_to_register(by=by, now=now) as writer:
             # The register is append-only: the texts are shredded, and a new entry says so.
             writer.add_entry(row.thread, "redacted", {"sealed": [str(text.uuid) for text in texts]}, on_behalf_of="")
             for text in texts:
-                sealed.shred(text, now=now)
+                sealed.erase_sealed_text(text, now=now)
     return len(texts)
 
 
-def register() -> None:
+def register_personal_data() -> None:
     personal_data.register(
         "people",
         gettext_lazy("居民登记"),
-        lines=_person,
-        fates=_fate,
-        erase=_forget_person,
+        lines=_list_person_data,
+        fates=_preview_person_erasure,
+        erase=_erase_person_record,
         covers=["people.Person", "people.Household", "people.Merge", "people.Different", *ENDED],
         rank=LAST,
     )
     personal_data.register(
         "consents",
         gettext_lazy("同意过的事"),
-        lines=_consents,
-        fates=_fate_of_consents,
-        erase=_forget_consents,
+        lines=_list_consent_data,
+        fates=_preview_consent_erasure,
+        erase=_erase_consents,
         covers=["people.Consent"],
         rank=90,
     )
     personal_data.register(
         "delegations",
         gettext_lazy("委托"),
-        lines=_delegations,
-        fates=_fate_of_delegations,
-        erase=_forget_delegations,
+        lines=_list_delegation_data,
+        fates=_preview_delegation_erasure,
+        erase=_erase_delegations,
         covers=["people.Delegation"],
         rank=89,
     )
     personal_data.register(
         "requests",
         gettext_lazy("资料申请"),
-        lines=_requests,
-        fates=_fate_of_requests,
-        erase=_forget_requests,
+        lines=_list_data_request_rows,
+        fates=_preview_data_request_erasure,
+        erase=_erase_data_requests,
         covers=["people.DataRequest"],
         rank=10,
     )

@@ -7,9 +7,9 @@ from datetime import date, datetime
 from django.utils.translation import gettext as _
 
 from mulin.core.people.choices import ETHNICITIES, OTHER_ETHNICITIES, Sex
-from mulin.core.places.normal import tidy
-from mulin.core.records.days import local_day
-from mulin.core.refusals import at_most, need
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require, require_max_length
 from mulin.core.typed import identity_numbers
 
 PARTICULARS = ("birth_date", "sex", "relation", "ethnicity", "hukou_kind", "hukou_address")  # columns of `Person`
@@ -18,26 +18,29 @@ OLDEST = 125  # years
 
 def clean_birth_date(day: date | None, now: datetime) -> date | None:
     """Return a birth date, refusing one that is in the future or implausibly early."""
-    today = local_day(now)
+    today = to_local_date(now)
     if day is not None:
-        need(day <= today, _("出生日期不能在今天以后。"))
-        need(day.year >= today.year - OLDEST, _("请核对出生日期的年份：%(year)s 年太早了。") % {"year": day.year})
+        require(day <= today, _("出生日期不能在今天以后。"))
+        require(day.year >= today.year - OLDEST, _("请核对出生日期的年份：%(year)s 年太早了。") % {"year": day.year})
     return day
 
 
 def clean_ethnicity(text: str) -> str:
     """Return an ethnicity, refusing one that is not on the official list."""
-    need(text in {"", *ETHNICITIES, *OTHER_ETHNICITIES}, _("没有“%(text)s”这个民族，请核对。") % {"text": text[:10]})
+    require(text in {"", *ETHNICITIES, *OTHER_ETHNICITIES}, _("没有“%(text)s”这个民族，请核对。") % {"text": text[:10]})
     return text
 
 
-def clean_plain_text(text: str, most: int) -> str:
+def clean_unencrypted_text(text: str, most: int) -> str:
     """Normalise a text that is stored unencrypted, refusing one that contains an identity number."""
-    kept = at_most(tidy(text), most)
-    need(identity_numbers.mask_numbers(kept) == kept, _("这里不加密，不能写身份证号。请把号码登记在“身份证号”里。"))
+    kept = require_max_length(collapse_whitespace(text), most)
+    require(
+        identity_numbers.mask_identity_numbers_in_text(kept) == kept,
+        _("这里不加密，不能写身份证号。请把号码登记在“身份证号”里。"),
+    )
     return kept
 
 
-def read_sex(number: str) -> str:
+def parse_sex_from_identity_number(number: str) -> str:
     """Return the sex encoded in an identity number."""
-    return Sex.MALE.value if identity_numbers.is_male(number) else Sex.FEMALE.value
+    return Sex.MALE.value if identity_numbers.is_male_identity_number(number) else Sex.FEMALE.value

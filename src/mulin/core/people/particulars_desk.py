@@ -16,19 +16,19 @@ from django.utils.translation import gettext_lazy, gettext_noop
 from django.views.decorators.cache import never_cache
 
 from mulin.core.fields import DayField
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.actions import particulars as actions
 from mulin.core.people.choices import ETHNICITIES, OTHER_ETHNICITIES, HukouKind, Relation, Sex
-from mulin.core.people.identity_numbers import read_numbers
+from mulin.core.people.identity_numbers import read_identity_numbers
 from mulin.core.people.models import SENSITIVE, IdentityNumber, Person
 from mulin.core.people.particulars import PARTICULARS
-from mulin.core.people.record_desk import build_subject, get_person, serve_person
-from mulin.core.people.sensitive import may_see_sensitive, read_ethnicities
-from mulin.core.places.permission import need_at
+from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404, render_person_record
+from mulin.core.people.sensitive import may_see_sensitive_data, read_ethnicities
+from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import Refusal
-from mulin.core.typed.identity_numbers import read_identity_number
+from mulin.core.typed.identity_numbers import parse_identity_number
 from mulin.core.workbench import Action, serve_action
-from mulin.core.workbench.action_pages import requested_action
+from mulin.core.workbench.action_pages import get_requested_action
 
 _UNKNOWN = ("", gettext_lazy("不详"))
 
@@ -61,7 +61,7 @@ class ParticularsForm(forms.Form):
             del self.fields["ethnicity"]
 
 
-class NumberForm(forms.Form):
+class IdentityNumberForm(forms.Form):
     """The form for an identity number; `right` is asked only if the number and the record disagree."""
 
     number = forms.CharField(
@@ -80,24 +80,26 @@ class NumberForm(forms.Form):
     def clean_number(self) -> str:
         """Validate the identity number, reporting a problem as a field error."""
         try:
-            return read_identity_number(self.cleaned_data["number"])
+            return parse_identity_number(self.cleaned_data["number"])
         except Refusal as refusal:
             raise forms.ValidationError(str(refusal)) from refusal
 
 
-def _get_person(request: Request, uuid: UUID) -> Person:
-    person = get_person(request.viewer, uuid)
-    need_at(request.viewer, SENSITIVE, person.place_path)
+def _get_person_for_sensitive_access(request: Request, uuid: UUID) -> Person:
+    person = get_person_or_404(request.viewer, uuid)
+    require_permission_at(request.viewer, SENSITIVE, person.place_path)
     return person
 
 
-@page(verb="people.edit", post=True)
+@declare_page_access(verb="people.edit", post=True)
 @never_cache
-def edit_particulars(request: Request, uuid: UUID) -> HttpResponse:
+def edit_resident_particulars(request: Request, uuid: UUID) -> HttpResponse:
     """Edit a resident's birth date, sex, relation to the head, ethnicity and household registration."""
     viewer, now = request.viewer, timezone.now()
-    person = get_person(viewer, uuid, "people.edit")
-    initial = {name: getattr(person, name) for name in PARTICULARS} | {"based_on": actions.compute_version(person)}
+    person = get_person_or_404(viewer, uuid, "people.edit")
+    initial = {name: getattr(person, name) for name in PARTICULARS} | {
+        "based_on": actions.compute_particulars_version(person)
+    }
     if person.ethnicity:
         # Called only to log the access: the form shows the stored ethnicity.
         read_ethnicities([person], viewer=viewer, purpose=gettext_noop("更正居民档案"), now=now)
@@ -105,7 +107,7 @@ def edit_particulars(request: Request, uuid: UUID) -> HttpResponse:
     def run(form: ParticularsForm) -> None:
         data = form.cleaned_data
         try:
-            actions.edit_particulars(
+            actions.update_particulars(
                 person=person,
                 values={name: data[name] for name in PARTICULARS if name in data},
                 based_on=data["based_on"],
@@ -118,27 +120,27 @@ def edit_particulars(request: Request, uuid: UUID) -> HttpResponse:
             form.fields["despite_number"].widget = forms.CheckboxInput()
             raise
 
-    form = partial(ParticularsForm, with_ethnicity=may_see_sensitive(viewer, person), initial=initial)
+    form = partial(ParticularsForm, with_ethnicity=may_see_sensitive_data(viewer, person), initial=initial)
     note = _("都可以不填，办事、填表用得着才登记。有了出生日期，年龄和选民资格都按周岁算。")
     action = Action(_("编辑基本信息"), run, form, note=note, button=_("保存"))
-    return serve_action(request, build_subject(person), action)
+    return serve_action(request, build_person_page_subject(person), action)
 
 
-@page(verb=SENSITIVE, post=True)
+@declare_page_access(verb=SENSITIVE, post=True)
 @never_cache
-def edit_number(request: Request, uuid: UUID) -> HttpResponse:
+def edit_identity_number(request: Request, uuid: UUID) -> HttpResponse:
     """Set a resident's identity number, or with `do=remove` delete it; the stored one is not shown."""
-    viewer, now, person = request.viewer, timezone.now(), _get_person(request, uuid)
-    if requested_action(request) == "remove":
+    viewer, now, person = request.viewer, timezone.now(), _get_person_for_sensitive_access(request, uuid)
+    if get_requested_action(request) == "remove":
         removal = Action(
             _("删除身份证号"),
             lambda _form: actions.remove_identity_number(person=person, by=viewer, now=now),
             note=_("号码删除后不能恢复。出生日期和性别保留。"),
             success=_("身份证号已删除。"),
         )
-        return serve_action(request, build_subject(person), removal, "remove")
+        return serve_action(request, build_person_page_subject(person), removal, "remove")
 
-    def run(form: NumberForm) -> None:
+    def run(form: IdentityNumberForm) -> None:
         try:
             taken = actions.set_identity_number(person=person, by=viewer, now=now, **form.cleaned_data)
         except actions.Disagreement:
@@ -152,17 +154,17 @@ def edit_number(request: Request, uuid: UUID) -> HttpResponse:
 
     label = _("更正身份证号") if IdentityNumber.objects.filter(person=person).exists() else _("登记身份证号")
     note = _("号码加密保存，每次查看都有记录。档案里没有出生日期和性别的，按号码填入。办事用得着才登记。")
-    action = Action(label, run, NumberForm, note=note, button=_("保存"), success="")
-    return serve_action(request, build_subject(person), action)
+    action = Action(label, run, IdentityNumberForm, note=note, button=_("保存"), success="")
+    return serve_action(request, build_person_page_subject(person), action)
 
 
-@page(verb=SENSITIVE, get=False, post=True)
+@declare_page_access(verb=SENSITIVE, get=False, post=True)
 @never_cache
-def reveal_number(request: Request, uuid: UUID) -> HttpResponse:
+def reveal_identity_number(request: Request, uuid: UUID) -> HttpResponse:
     """Show a resident's record with the identity number, and log the access."""
-    person, purpose = _get_person(request, uuid), gettext_noop("办事时核对身份")
-    number = read_numbers([person], viewer=request.viewer, purpose=purpose, now=timezone.now()).get(person.pk)
+    person, purpose = _get_person_for_sensitive_access(request, uuid), gettext_noop("办事时核对身份")
+    number = read_identity_numbers([person], viewer=request.viewer, purpose=purpose, now=timezone.now()).get(person.pk)
     if number is None:
         messages.warning(request, _("没有读得出来的身份证号。"))
         return redirect("people:person", uuid)
-    return serve_person(request, person, identity_number=number)
+    return render_person_record(request, person, identity_number=number)

@@ -17,8 +17,8 @@ from mulin.core.people.models import Person
 from mulin.core.people.which import MOST
 from mulin.core.places import address
 from mulin.core.places.models import Kind
-from mulin.core.places.normal import name_key
-from mulin.core.places.queries import written_at
+from mulin.core.places.normal import build_name_key
+from mulin.core.places.queries import find_places_matching_address
 from mulin.core.typed.parties import Party, begins_like_a_name
 
 _TITLE = (
@@ -37,7 +37,7 @@ _NOT_FOR = {
 
 
 @dataclass(frozen=True)
-class Match:
+class LineMatch:
     """The result for one pasted line: a `resident`, a `question` with `candidates`, or neither for a guest."""
 
     resident: Person | None = None
@@ -47,15 +47,15 @@ class Match:
 
 def _list_name_keys(party: Party) -> set[str]:
     """Return a line's words and every run of 2 to 4 characters in them: a name may be joined to a nickname."""
-    keys = {name_key(word) for word in party.words}
+    keys = {build_name_key(word) for word in party.words}
     return keys | {
         key[at : at + n] for key in keys if not key.isascii() for n in (2, 3, 4) for at in range(len(key) - n + 1)
     }
 
 
-def _find_doors(party: Party, within: str) -> set[int]:
-    written = address.parse(party.door)
-    return {place.pk for place in written_at(within, written)} if written and written.door else set()
+def _find_door_ids(party: Party, within: str) -> set[int]:
+    written = address.parse_address(party.door)
+    return {place.pk for place in find_places_matching_address(within, written)} if written and written.door else set()
 
 
 def _list_surnames(party: Party) -> set[str]:
@@ -66,12 +66,12 @@ def _lives_at(person: Person, door: str) -> bool:
     """Return whether a person lives at a typed door; a bare flat number matches the end of the door code."""
     digits = re.sub(r"\D", "", door)
     ends_hers = door.removesuffix("室") == digits and person.place.code.rpartition("-")[2] == digits
-    return ends_hers or bool(queries.narrow_by_home([person], door))
+    return ends_hers or bool(queries.narrow_namesakes([person], door))
 
 
 def _has_other_name(party: Party, person: Person, *, confirmed: bool) -> bool:
     """Whether a word may mean somebody else. WeChat puts the nickname first, and one like 岁月静好 means nobody."""
-    at = [name_key(word) for word in party.words].index(person.name_key)
+    at = [build_name_key(word) for word in party.words].index(person.name_key)
     return any(not word.isascii() or not confirmed for word in party.words[at + 1 :]) or any(
         _LIKE_A_NAME.fullmatch(word)
         or _SURNAME.fullmatch(word)
@@ -80,64 +80,75 @@ def _has_other_name(party: Party, person: Person, *, confirmed: bool) -> bool:
     )
 
 
-def _judge_name(party: Party, named: list[Person], by_phone: list[Person], mentioned: list[Person]) -> Match:
+def _match_by_full_name(
+    party: Party, named: list[Person], by_phone: list[Person], mentioned: list[Person]
+) -> LineMatch:
     """Match a pasted line that contains the full name of at least one resident."""
     fitting = [one for one in named if one in by_phone] or named
     if party.door:
         fitting = [one for one in fitting if _lives_at(one, party.door)]
     if len({one.name_key for one in named}) > 1:
-        return Match(question=_("写着不止一位居民的名字。"))
+        return LineMatch(question=_("写着不止一位居民的名字。"))
     if len(fitting) != 1:
-        return Match(question=_("同名的有几位。") if fitting else _("门牌和档案里的不一样。"))
+        return LineMatch(question=_("同名的有几位。") if fitting else _("门牌和档案里的不一样。"))
     person = fitting[0]
     confirmed = bool(party.door) or person in by_phone
     if _has_other_name(party, person, confirmed=confirmed) or any(
         len(one.name_key) > 2 and one.name_key not in person.name_key for one in mentioned
     ):
-        return Match(question=_("还写着别的名字或昵称。"))
+        return LineMatch(question=_("还写着别的名字或昵称。"))
     if by_phone and all(one.place_id != person.place_id for one in by_phone):
-        return Match(question=_("这个电话是另一户居民的。"))
+        return LineMatch(question=_("这个电话是另一户居民的。"))
     if party.phone and person.phone and not confirmed:
-        return Match(question=_("电话和档案里的不一样。"))
-    return Match(resident=person)
+        return LineMatch(question=_("电话和档案里的不一样。"))
+    return LineMatch(resident=person)
 
 
-def _match(party: Party, people: Sequence[Person], doors: set[int]) -> Match:
-    words, keys, surnames = {name_key(word) for word in party.words}, _list_name_keys(party), _list_surnames(party)
+def _match_pasted_line(party: Party, people: Sequence[Person], doors: set[int]) -> LineMatch:
+    words, keys, surnames = (
+        {build_name_key(word) for word in party.words},
+        _list_name_keys(party),
+        _list_surnames(party),
+    )
     named = [one for one in people if one.name_key in words]
-    by_phone = [one for one in people if party.phone and phone.digits(one.phone) == party.phone]
+    by_phone = [one for one in people if party.phone and phone.extract_phone_digits(one.phone) == party.phone]
     near = [*by_phone, *(one for one in people if one.place_id in doors)]
     near.sort(key=lambda one: one.name[0] not in surnames)
     within_words = [one for one in people if one.name_key in keys]
     candidates = tuple(dict.fromkeys([*sorted(named, key=lambda one: one not in near), *within_words, *near]))[:MOST]
     same_surname = [one for one in dict.fromkeys(near) if one.name[0] in surnames]
     if party.for_another:
-        found = Match(question=_("像是替别人报的。"))
+        found = LineMatch(question=_("像是替别人报的。"))
     elif named:
-        found = _judge_name(party, named, by_phone, within_words)
+        found = _match_by_full_name(party, named, by_phone, within_words)
     elif (
         len(words) == len(same_surname) == 1
         and same_surname[0] in by_phone
         and same_surname[0].place_id in doors
         and not _NOT_FOR[same_surname[0].sex].search(party.words[0])
     ):
-        found = Match(resident=same_surname[0])
+        found = LineMatch(resident=same_surname[0])
     elif candidates:
-        found = Match(question=_("没有写全名，或者名字和档案里的不一样。"))
+        found = LineMatch(question=_("没有写全名，或者名字和档案里的不一样。"))
     elif party.names:
-        found = Match(question=_("写着不止一个名字。"))
+        found = LineMatch(question=_("写着不止一个名字。"))
     else:
-        found = Match(question="" if words else _("没有写名字。"))
-    return Match(found.resident, found.question, candidates)
+        found = LineMatch(question="" if words else _("没有写名字。"))
+    return LineMatch(found.resident, found.question, candidates)
 
 
-def match_parties(parties: Sequence[Party], within: str, viewer: Viewer) -> list[Match]:
+def match_signups_to_residents(parties: Sequence[Party], within: str, viewer: Viewer) -> list[LineMatch]:
     """Match each pasted sign-up to the residents of a place whom the viewer may see."""
-    doors = [_find_doors(party, within) for party in parties]
+    doors = [_find_door_ids(party, within) for party in parties]
     wanted = Q(name_key__in={key for party in parties for key in _list_name_keys(party)})
     wanted |= Q(place__in={pk for found in doors for pk in found}, place__kind=Kind.DOOR)
     wanted |= Q(digits__in={party.phone for party in parties if party.phone})
-    rows = queries.living().filter(place_path__startswith=within).alias(digits=phone.bare("phone")).filter(wanted)
+    rows = (
+        queries.list_current_residents()
+        .filter(place_path__startswith=within)
+        .alias(digits=phone.build_phone_digits_expression("phone"))
+        .filter(wanted)
+    )
     rows = rows.select_related("place__parent__parent__parent__parent").order_by("place_path", "pk")
-    people = list(gate.visible(rows, viewer, "search"))
-    return [_match(party, people, found) for party, found in zip(parties, doors, strict=True)]
+    people = list(gate.filter_visible(rows, viewer, "search"))
+    return [_match_pasted_line(party, people, found) for party, found in zip(parties, doors, strict=True)]

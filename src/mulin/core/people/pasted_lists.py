@@ -11,18 +11,18 @@ from django.utils.crypto import salted_hmac
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
-from mulin.core.people.guests import LONGEST_NAME, Guest
+from mulin.core.people.guests import LONGEST_NAME, GuestDetails
 from mulin.core.people.models import Person
-from mulin.core.people.pasted_lines import Match, match_parties
-from mulin.core.places.normal import name_key
+from mulin.core.people.pasted_lines import LineMatch, match_signups_to_residents
+from mulin.core.places.normal import build_name_key
 from mulin.core.typed.parties import read_party
-from mulin.core.typed.sign_up_lists import Entry, read_sign_up_list
+from mulin.core.typed.sign_up_lists import SignUpLine, parse_sign_up_list
 
 GUEST, SKIP, ALL_NAMED = "guest", "skip", "all"
 _ORGANISERS = ("社工", "网格员", "居委", "村委", "社区")
 
 
-class Member(NamedTuple):
+class SignUpListMember(NamedTuple):
     """A current or former member of a sign-up list; `line_key` is set only if added from a pasted line."""
 
     person: Person | None
@@ -31,17 +31,17 @@ class Member(NamedTuple):
     active: bool = True
 
 
-class Target(Protocol):
+class PasteTarget(Protocol):
     """A sign-up list that can be filled from a pasted chat list (接龙)."""
 
     @property
     def place_path(self) -> str:
         """The path of the place whose residents the pasted lines are matched to."""
 
-    def list_members(self) -> Sequence[Member]:
+    def list_members(self) -> Sequence[SignUpListMember]:
         """Return the current and former members of the list."""
 
-    def add_party(self, party: Sequence[Person | Guest], line_key: str, options: Mapping[str, Any]) -> None:
+    def add_party(self, party: Sequence[Person | GuestDetails], line_key: str, options: Mapping[str, Any]) -> None:
         """Append one pasted line's people to the list; `options` are the form's cleaned fields."""
 
     def remove_party(self, line_key: str) -> None:
@@ -49,13 +49,13 @@ class Target(Protocol):
 
 
 @dataclass(frozen=True)
-class NewLine:
+class NewPastedLine:
     """A pasted line that is not on the list yet; `answer` is preselected, or empty if the worker must choose."""
 
     position: int
     key: str
-    entry: Entry
-    match: Match
+    entry: SignUpLine
+    match: LineMatch
     answer: str
     remark: str = ""
     may_be_void: bool = False  # it may be no sign-up, or a second one of the same person
@@ -72,44 +72,47 @@ class NewLine:
     def named_guests(self) -> list[str]:
         """Those of several names on the line that no resident has."""
         residents = {one.name_key for one in self.match.candidates}
-        return [name for name in self.entry.party.names if name_key(name) not in residents]
+        return [name for name in self.entry.party.names if build_name_key(name) not in residents]
 
     @property
-    def everybody(self) -> list[Person | Guest]:
+    def everybody(self) -> list[Person | GuestDetails]:
         """Each of several people whom the line names; nobody if it names one, or somebody with a namesake."""
         said = self.entry.party
-        words = {name_key(word) for word in said.words}
+        words = {build_name_key(word) for word in said.words}
         residents = [one for one in self.match.candidates if one.name_key in words]
-        people: list[Person | Guest] = [*residents, *(Guest(name, said.phone) for name in self.named_guests)]
+        people: list[Person | GuestDetails] = [
+            *residents,
+            *(GuestDetails(name, said.phone) for name in self.named_guests),
+        ]
         return people if len(people) > 1 and len({one.name_key for one in residents}) == len(residents) else []
 
-    def build_party(self, answer: str, size: int) -> list[Person | Guest]:
+    def build_party(self, answer: str, size: int) -> list[Person | GuestDetails]:
         """Return the people whom an answer means, filled up to `size` with the line's other names, then unnamed."""
         said = self.entry.party
-        party: list[Person | Guest] = [one for one in self.match.candidates if str(one.uuid) == answer]
+        party: list[Person | GuestDetails] = [one for one in self.match.candidates if str(one.uuid) == answer]
         if answer == ALL_NAMED:
             party += self.everybody
         elif not party and said.names and size > 1:
-            party.append(Guest(f"{said.names[0]} {said.door}".strip(), said.phone))
-        party = party or [Guest(self.guest_name, said.phone)]
-        chosen = {name_key(one.name.partition(" ")[0]) for one in party}
-        others = [name for name in said.names if name_key(name) not in chosen]
-        party += [Guest(name) for name in others[: max(size - len(party), 0)]]
-        return party + [Guest(f"{party[0].name}的同行人{n}") for n in range(1, size - len(party) + 1)]
+            party.append(GuestDetails(f"{said.names[0]} {said.door}".strip(), said.phone))
+        party = party or [GuestDetails(self.guest_name, said.phone)]
+        chosen = {build_name_key(one.name.partition(" ")[0]) for one in party}
+        others = [name for name in said.names if build_name_key(name) not in chosen]
+        party += [GuestDetails(name) for name in others[: max(size - len(party), 0)]]
+        return party + [GuestDetails(f"{party[0].name}的同行人{n}") for n in range(1, size - len(party) + 1)]
 
 
 @dataclass(frozen=True)
-class Plan:
+class PastePlan:
     """The changes a paste would make; `known` are earlier lines, each with whether it is still listed."""
 
-    new: list[NewLine]
-    known: list[tuple[Entry, bool]]
+    new: list[NewPastedLine]
+    known: list[tuple[SignUpLine, bool]]
     vanished: dict[str, str]  # names by line key
     other: tuple[str, ...]
     withdrawn: dict[str, str] = field(default_factory=dict)  # the same for those who added a line such as 请假
 
 
-def _list_keys(entries: Sequence[Entry]) -> list[str]:
+def _compute_line_keys(entries: Sequence[SignUpLine]) -> list[str]:
     """Return a keyed hash of each line's text; line numbers are ignored, as they shift when one is deleted."""
     seen: Counter[str] = Counter()
     keys = []
@@ -120,19 +123,19 @@ def _list_keys(entries: Sequence[Entry]) -> list[str]:
     return keys
 
 
-def _explain_doubt(entry: Entry, *, numbered: bool) -> str:
+def _explain_doubt(entry: SignUpLine, *, numbered: bool) -> str:
     """Why a line may be no sign-up for this list, whomever it names."""
     if entry.begins_list:
         return _("序号从这里重新开始。下面如果是别的活动的名单，请在“修改粘贴的内容”里删掉。") + entry.party.doubt
     return entry.party.doubt or (_("这一行没有序号，可能不是报名。") if numbered and entry.number is None else "")
 
 
-def _propose(
-    entry: Entry, match: Match, *, numbered: bool, taken: set[object], viewer: Viewer
+def _propose_answer(
+    entry: SignUpLine, match: LineMatch, *, numbered: bool, taken: set[object], viewer: Viewer
 ) -> tuple[str, str, bool]:
     """Return a line's preselected answer, remark and `may_be_void`; `taken` holds those listed so far."""
-    party, name = entry.party, name_key("".join(entry.party.words))
-    organiser = any(word and word in name for word in (name_key(viewer.name), *_ORGANISERS))
+    party, name = entry.party, build_name_key("".join(entry.party.words))
+    organiser = any(word and word in name for word in (build_name_key(viewer.name), *_ORGANISERS))
     if entry.number == 1 and organiser and not party.door:
         return SKIP, _("像是发起接龙的人。"), True
     if doubt := _explain_doubt(entry, numbered=numbered):
@@ -141,21 +144,21 @@ def _propose(
         return SKIP, _("这位居民已经在名单上，或者上面写过。"), True
     if match.resident:
         return str(match.resident.uuid), "", False
-    if name and (name_key(name + party.door) in taken or (name in taken and not match.candidates)):
+    if name and (build_name_key(name + party.door) in taken or (name in taken and not match.candidates)):
         return "", _("已经有同名的人报过名。"), True
     return "" if match.question else GUEST, match.question, False
 
 
-def _is_meant(member: Member, entry: Entry, match: Match) -> bool:
+def _is_meant(member: SignUpListMember, entry: SignUpLine, match: LineMatch) -> bool:
     """Whether a line may speak of somebody on the list."""
-    words = {name_key(word) for word in entry.party.words}
+    words = {build_name_key(word) for word in entry.party.words}
     named = [one for one in match.candidates if one.name_key in words]
     return member.person in (named or match.candidates) or any(
-        name_key(word) in words for word in member.name.split()[:1]
+        build_name_key(word) in words for word in member.name.split()[:1]
     )
 
 
-def _is_unchanged(party: Sequence[Member], entry: Entry, match: Match) -> bool:
+def _is_unchanged(party: Sequence[SignUpListMember], entry: SignUpLine, match: LineMatch) -> bool:
     """Whether a line that was edited, say to add a telephone, still means exactly these people."""
     said, first = entry.party, party[0]
     if said.doubt or said.for_another or said.names or said.size != len(party):
@@ -167,22 +170,22 @@ def _is_unchanged(party: Sequence[Member], entry: Entry, match: Match) -> bool:
     return bool(said.words) and said.words == before.words and before.door in {"", said.door} and same_phone
 
 
-def _list_names(party: Sequence[Member]) -> str:
+def _list_names(party: Sequence[SignUpListMember]) -> str:
     return _("、").join(member.name for member in party)
 
 
-def plan_paste(text: str, target: Target, viewer: Viewer, skipped: Collection[str] = ()) -> Plan:
+def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped: Collection[str] = ()) -> PastePlan:
     """Compare a pasted 接龙 with the list as it stands. `skipped` are the keys of lines that were left out before."""
-    read, members = read_sign_up_list(text), target.list_members()
-    keys = _list_keys(read.entries)
-    parties: dict[str, list[Member]] = {}
+    read, members = parse_sign_up_list(text), target.list_members()
+    keys = _compute_line_keys(read.entries)
+    parties: dict[str, list[SignUpListMember]] = {}
     for member in members:
         if member.active and member.line_key:
             parties.setdefault(member.line_key, []).append(member)
     earlier = {member.line_key for member in members}
     gone = [key for key in parties if key not in keys]
     unknown = [at for at, key in enumerate(keys) if key not in earlier]
-    found = match_parties([read.entries[at].party for at in unknown], target.place_path, viewer)
+    found = match_signups_to_residents([read.entries[at].party for at in unknown], target.place_path, viewer)
     matches = dict(zip(unknown, found, strict=True))
     for at in unknown:  # whoever edited her line keeps her place
         if old := next((key for key in gone if _is_unchanged(parties[key], read.entries[at], matches[at])), None):
@@ -191,21 +194,21 @@ def plan_paste(text: str, target: Target, viewer: Viewer, skipped: Collection[st
             del matches[at]
     staying = [member for member in members if member.active and member.line_key not in gone]
     taken: set[object] = {member.person for member in staying if member.person} | {
-        name_key(member.name) for member in staying
+        build_name_key(member.name) for member in staying
     }
     numbered, new = any(entry.number is not None for entry in read.entries), []
     for at, match in matches.items():
         entry = read.entries[at]
-        proposal = _propose(entry, match, numbered=numbered, taken=taken, viewer=viewer)
+        proposal = _propose_answer(entry, match, numbered=numbered, taken=taken, viewer=viewer)
         if keys[at] in skipped:
             proposal = SKIP, _("上次选了“不加入”。"), True
         elif any(_is_meant(parties[key][0], entry, match) for key in gone) and not entry.party.withdrawn:
             proposal = "", _("像是改过的一行。要换成这一行，请同时在下面勾上原来的报名。"), True
-        new.append(NewLine(at, keys[at], entry, match, *proposal))
+        new.append(NewPastedLine(at, keys[at], entry, match, *proposal))
         if proposal[0] != SKIP:
-            taken.add(match.resident or name_key(new[-1].guest_name))
+            taken.add(match.resident or build_name_key(new[-1].guest_name))
     leaving = [line for line in new if line.entry.party.withdrawn and line.key not in skipped]
-    return Plan(
+    return PastePlan(
         new=new,
         known=[(entry, keys[at] in parties) for at, entry in enumerate(read.entries) if at not in matches],
         vanished={key: _list_names(parties[key]) for key in gone},

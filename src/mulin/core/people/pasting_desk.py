@@ -15,17 +15,17 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.fields import WholeField
+from mulin.core.fields import WholeNumberField
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request
 from mulin.core.people import which
-from mulin.core.people.pasted_lists import ALL_NAMED, GUEST, SKIP, NewLine, Target, plan_paste
-from mulin.core.people.queries import candidate
+from mulin.core.people.pasted_lists import ALL_NAMED, GUEST, SKIP, NewPastedLine, PasteTarget, plan_pasted_signups
+from mulin.core.people.queries import build_namesake
 from mulin.core.records import idempotency
 from mulin.core.records.models import Once
-from mulin.core.records.writing import writing
-from mulin.core.refusals import attempt, need
-from mulin.core.workbench import Action, Subject, serve_action
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import catch_refusal, require
+from mulin.core.workbench import Action, ActionSubject, serve_action
 from mulin.core.workbench.action_pages import Text, render_action
 from mulin.core.workbench.pasting import PasteForm
 
@@ -33,11 +33,11 @@ TITLE = gettext_lazy("粘贴接龙")
 LARGEST_PARTY = 20
 
 
-def _list_answers(line: NewLine) -> Iterator[tuple[str, str]]:
+def _list_line_choices(line: NewPastedLine) -> Iterator[tuple[str, str]]:
     if not line.answer:
         yield "", _("请选择")
     for person in line.match.candidates:
-        yield str(person.uuid), _("居民：%(who)s") % {"who": which.said(candidate(person))}
+        yield str(person.uuid), _("居民：%(who)s") % {"who": which.describe_namesake(build_namesake(person))}
     if everybody := line.everybody:
         yield ALL_NAMED, _("都加入：%(who)s") % {"who": _("、").join(one.name for one in everybody)}
     yield GUEST, _("来宾：%(who)s") % {"who": line.guest_name}
@@ -52,7 +52,7 @@ class SignUpListForm(PasteForm):
     def __init__(
         self,
         *args: Any,
-        target: Target,
+        target: PasteTarget,
         viewer: Viewer,
         options: Mapping[str, forms.Field],
         skipped: Collection[str] = (),
@@ -61,23 +61,23 @@ class SignUpListForm(PasteForm):
         super().__init__(*args, **kwargs)
         self.fields["text"].label = _("群里的接龙")
         self.fields["text"].help_text = _("长按接龙，选“复制”，整段贴进来。接龙变长以后再贴一次，只会加上新的行。")
-        self.plan = plan_paste(self.pasted, target, viewer, skipped) if self.pasted else None
+        self.plan = plan_pasted_signups(self.pasted, target, viewer, skipped) if self.pasted else None
         self.options = list(options) if self.plan else []
         if self.plan is None:
             return
         self.fields.update(options)
         for line in self.plan.new:
             self.fields[f"who{line.position}"] = forms.ChoiceField(
-                label=_("记作"), choices=list(_list_answers(line)), initial=line.answer, required=False
+                label=_("记作"), choices=list(_list_line_choices(line)), initial=line.answer, required=False
             )
-            self.fields[f"size{line.position}"] = WholeField(
+            self.fields[f"size{line.position}"] = WholeNumberField(
                 label=_("人数"), min_value=1, max_value=LARGEST_PARTY, initial=line.entry.party.size, required=False
             )
         for key, names in (self.plan.vanished | self.plan.withdrawn).items():
             label = _("取消 %(names)s 的报名") % {"names": names}
             self.fields[f"remove{key}"] = forms.BooleanField(label=label, required=False)
 
-    def list_rows(self) -> list[tuple[NewLine, tuple[forms.BoundField, forms.BoundField]]]:
+    def list_rows(self) -> list[tuple[NewPastedLine, tuple[forms.BoundField, forms.BoundField]]]:
         """Return each new pasted line with its person and size fields."""
         return (
             [(line, (self[f"who{line.position}"], self[f"size{line.position}"])) for line in self.plan.new]
@@ -112,13 +112,13 @@ class SignUpListForm(PasteForm):
                     self.add_error(who.name, _("“%(line)s”是谁？请选一项。") % {"line": line.entry.text})
 
 
-def _run_once(viewer: Viewer, token: str, change: Callable[[], None]) -> str:
+def _apply_line_change_once(viewer: Viewer, token: str, change: Callable[[], None]) -> str:
     """Apply one line's change in its own transaction; return the reason if it was refused, else ""."""
     now = timezone.now()
-    with attempt() as tried, writing(by=viewer, now=now):
-        if idempotency.claim(token, now=now) is None:
+    with catch_refusal() as tried, write_to_register(by=viewer, now=now):
+        if idempotency.claim_form_token(token, now=now) is None:
             change()
-            idempotency.settle(token, "done")
+            idempotency.store_form_token_result(token, "done")
     return tried.why if tried.refusal else ""
 
 
@@ -139,13 +139,13 @@ def _remember_skipped(request: Request, form: SignUpListForm) -> None:
     mark, now = _build_mark(request), timezone.now()
     answers = [(line, form.cleaned_data[who.name]) for line, (who, _size) in form.list_rows()]
     withdrawn = [key for key in form.plan.withdrawn if form.cleaned_data[f"remove{key}"]] if form.plan else []
-    with writing(by=request.viewer, now=now):
+    with write_to_register(by=request.viewer, now=now):
         Once.objects.filter(key__in=[mark + line.key for line, answer in answers if answer != SKIP]).delete()
         for key in [*withdrawn, *(line.key for line, answer in answers if answer == SKIP != line.answer)]:
-            idempotency.claim(mark + key, now=now)
+            idempotency.claim_form_token(mark + key, now=now)
 
 
-def _store(request: Request, form: SignUpListForm, target: Target) -> bool:
+def _save_pasted_lines(request: Request, form: SignUpListForm, target: PasteTarget) -> bool:
     """Remove the ticked lines, then add the new ones in order; return whether none was refused."""
     data, done, refused = form.cleaned_data, {"added": 0, "removed": 0}, []
     changes: list[tuple[str, str, str, Callable[[], None]]] = [
@@ -159,7 +159,7 @@ def _store(request: Request, form: SignUpListForm, target: Target) -> bool:
             changes.append(("added", line.key, line.entry.text, partial(target.add_party, party, line.key, data)))
     for kind, key, said, change in changes:
         # Each line has its own form token and transaction, so one refused line does not block the others.
-        if why := _run_once(request.viewer, data["key"] and f"{data['key'][:32]}{key}", change):
+        if why := _apply_line_change_once(request.viewer, data["key"] and f"{data['key'][:32]}{key}", change):
             refused.append(_("%(line)s：%(why)s") % {"line": said, "why": why})
         else:
             done[kind] += 1
@@ -170,8 +170,13 @@ def _store(request: Request, form: SignUpListForm, target: Target) -> bool:
     return not refused
 
 
-def serve_paste(
-    request: Request, subject: Subject, target: Target, *, note: Text, options: Mapping[str, forms.Field] | None = None
+def serve_signup_paste_page(
+    request: Request,
+    subject: ActionSubject,
+    target: PasteTarget,
+    *,
+    note: Text,
+    options: Mapping[str, forms.Field] | None = None,
 ) -> HttpResponse:
     """Serve the page that pastes a chat sign-up list into a list; the caller has checked the permission."""
 
@@ -182,10 +187,10 @@ def serve_paste(
         )
 
     def run(form: SignUpListForm) -> HttpResponse | None:
-        if form.is_previewed and _store(request, form, target):
+        if form.is_previewed and _save_pasted_lines(request, form, target):
             return None
         preview = build_form(pasted=form.cleaned_data["text"])
-        need(preview.plan and (preview.plan.new or preview.plan.known), _("没有找到报名的行。请把整段接龙贴进来。"))
+        require(preview.plan and (preview.plan.new or preview.plan.known), _("没有找到报名的行。请把整段接龙贴进来。"))
         return render_action(request, subject, replace(action, button=_("确认加入名单")), "", preview)
 
     confirming = bool(request.POST.get("previewed"))

@@ -24,7 +24,7 @@ Text = str | Promise
 
 
 @dataclass(frozen=True)
-class Row:
+class PersonalDataRow:
     """One item of personal data: its date, its label, its text and where in the system it is held.
 
     `stays` is the reason why an erasure must keep it; empty if it is erased.
@@ -38,7 +38,7 @@ class Row:
 
 
 @dataclass(frozen=True)
-class Done:
+class ErasureResult:
     """The result of erasing one data store: how many items were deleted, and how many kept for which reason."""
 
     gone: int
@@ -46,7 +46,7 @@ class Done:
 
 
 @dataclass(frozen=True)
-class Fate:
+class ErasureOutcome:
     """The expected outcome of an erasure for some rows: deleted, or kept for the reason `stays`.
 
     `rows` is a queryset, or a boolean that says whether there are any.
@@ -57,7 +57,7 @@ class Fate:
 
 
 @dataclass(frozen=True)
-class Holding:
+class PersonalDataStore:
     """One category of personal data that an app holds, with the functions that list and erase it.
 
     `rank` orders the erasure: dependent data goes first, the person's own record last.
@@ -65,24 +65,24 @@ class Holding:
 
     name: str
     title: Text
-    lines: Callable[[Person], Iterable[Row]]
-    fates: Callable[[Person], Iterable[Fate]]
-    erase: Callable[[Person, Viewer, datetime], Done]
+    lines: Callable[[Person], Iterable[PersonalDataRow]]
+    fates: Callable[[Person], Iterable[ErasureOutcome]]
+    erase: Callable[[Person, Viewer, datetime], ErasureResult]
     covers: tuple[str, ...]
     rank: int = 0
     busy: Callable[[], QuerySet[Any, Any]] | None = None
 
 
-_holdings: Registry[str, Holding] = Registry()
+_holdings: Registry[str, PersonalDataStore] = Registry()
 
 
 def register(
     name: str,
     title: Text,
     *,
-    lines: Callable[[Person], Iterable[Row]],
-    fates: Callable[[Person], Iterable[Fate]],
-    erase: Callable[[Person, Viewer, datetime], Done],
+    lines: Callable[[Person], Iterable[PersonalDataRow]],
+    fates: Callable[[Person], Iterable[ErasureOutcome]],
+    erase: Callable[[Person, Viewer, datetime], ErasureResult],
     covers: Iterable[str],
     rank: int = 0,
     busy: Callable[[], QuerySet[Any, Any]] | None = None,
@@ -94,89 +94,89 @@ def register(
     `busy` returns the primary keys of people with something still open or archived there, who are not
     erased merely because a retention period has passed.
     """
-    _holdings.add(name, Holding(name, title, lines, fates, erase, tuple(covers), rank, busy))
+    _holdings.add(name, PersonalDataStore(name, title, lines, fates, erase, tuple(covers), rank, busy))
 
 
-def every() -> list[Holding]:
+def list_personal_data_stores() -> list[PersonalDataStore]:
     """Return all personal data stores in reading order: the person's record first, dependent data after."""
     return sorted(_holdings.values(), key=lambda holding: (-holding.rank, holding.name))
 
 
-def not_busy(rows: QuerySet[Person]) -> QuerySet[Person]:
+def exclude_people_with_open_items(rows: QuerySet[Person]) -> QuerySet[Person]:
     """Narrow a queryset to the people who have nothing open or archived in any app."""
-    for holding in every():
+    for holding in list_personal_data_stores():
         if holding.busy is not None:
             rows = rows.exclude(pk__in=holding.busy())
     return rows
 
 
-def find(name: str) -> Holding | None:
+def find_personal_data_store(name: str) -> PersonalDataStore | None:
     """Return the personal data store with this name, or None."""
     return _holdings.get(name)
 
 
 @dataclass(frozen=True)
-class Part:
+class DataCopySection:
     """One section of the copy of a person's data: a store and its rows."""
 
-    holding: Holding
-    rows: tuple[Row, ...]
+    holding: PersonalDataStore
+    rows: tuple[PersonalDataRow, ...]
 
 
-def kept(reasons: Iterable[str]) -> list[tuple[int, str]]:
+def count_retention_reasons(reasons: Iterable[str]) -> list[tuple[int, str]]:
     """Count the non-empty reasons for keeping data, in order of first appearance."""
     return [(count, reason) for reason, count in Counter(reasons).items() if reason]
 
 
-def records_of(person: Person) -> list[Person]:
+def list_records_of_person(person: Person) -> list[Person]:
     """Return a person's record followed by those merged into it; a copy or an erasure covers them all."""
     merged = Person.records.filter(merged_into=person).select_related("place", "household")
     return [person, *merged.order_by("pk")]
 
 
-def together(done: Iterable[Done]) -> Done:
+def sum_erasure_results(done: Iterable[ErasureResult]) -> ErasureResult:
     """Add up the erasure results of several records of one person."""
     gone, reasons = 0, Counter[str]()
     for one in done:
         gone += one.gone
         for count, reason in one.kept:
             reasons[reason] += count
-    return Done(gone, tuple((count, reason) for reason, count in reasons.items()))
+    return ErasureResult(gone, tuple((count, reason) for reason, count in reasons.items()))
 
 
-def build_part(holding: Holding, records: Iterable[Person]) -> Part:
+def build_part(holding: PersonalDataStore, records: Iterable[Person]) -> DataCopySection:
     """Collect the rows that one holding has for the records of one person."""
-    return Part(holding, tuple(row for one in records for row in holding.lines(one)))
+    return DataCopySection(holding, tuple(row for one in records for row in holding.lines(one)))
 
 
-def everything(person: Person) -> list[Part]:
+def collect_personal_data(person: Person) -> list[DataCopySection]:
     """Return all data held about a person, in sections; empty sections are left out."""
-    hers = records_of(person)
-    parts = [build_part(holding, hers) for holding in every()]
+    hers = list_records_of_person(person)
+    parts = [build_part(holding, hers) for holding in list_personal_data_stores()]
     return [part for part in parts if part.rows]
 
 
 @dataclass(frozen=True)
-class Prospect:
+class ErasurePreview:
     """The preview of an erasure for one data store: whether anything is deleted, and why anything stays."""
 
-    holding: Holding
+    holding: PersonalDataStore
     goes: bool
     stays: tuple[str, ...]
 
 
-def prospects(person: Person) -> list[Prospect]:
+def preview_person_erasure(person: Person) -> list[ErasurePreview]:
     """Return what an erasure would do in each store that holds data on a person, checked in one query."""
-    hers = records_of(person)
-    fates = [(holding, fate) for holding in every() for one in hers for fate in holding.fates(one)]
+    hers = list_records_of_person(person)
+    fates = [(holding, fate) for holding in list_personal_data_stores() for one in hers for fate in holding.fates(one)]
     asked = {f"fate_{n}": Exists(fate.rows) for n, (_, fate) in enumerate(fates) if isinstance(fate.rows, QuerySet)}
     answers: Mapping[str, Any] = Person.with_guests.filter(pk=person.pk).values(**asked).get()
-    found: dict[str, list[Fate]] = {}
+    found: dict[str, list[ErasureOutcome]] = {}
     for n, (holding, fate) in enumerate(fates):
         if answers[f"fate_{n}"] if isinstance(fate.rows, QuerySet) else fate.rows:
             found.setdefault(holding.name, []).append(fate)
     return [
-        Prospect(
+        ErasurePreview(
             _holdings[name],
             goes=any(not fate.stays for fate in some),
             stays=tuple(dict.fromkeys(fate.stays for fate in some if fate.stays)),

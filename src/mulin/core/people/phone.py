@@ -8,14 +8,28 @@ from typing import Any
 from django.db.models import F, Value
 from django.db.models.functions import Replace
 
-from mulin.core.typed.phones import clean, digits, is_one, looked_up
+from mulin.core.typed.phones import (
+    clean_phone_number,
+    extract_phone_digits,
+    looks_like_phone_number,
+    parse_phone_search,
+)
 
-__all__ = ["bare", "clean", "digits", "hidden", "is_one", "listed", "looked_up", "mask"]
+__all__ = [
+    "build_phone_digits_expression",
+    "clean_phone_number",
+    "extract_phone_digits",
+    "is_masked_phone",
+    "looks_like_phone_number",
+    "mask_phone",
+    "parse_imported_phone",
+    "parse_phone_search",
+]
 
 _HIDDEN = re.compile(r"[*＊×xX]{2,}")
 
 
-def bare(column: str) -> Any:
+def build_phone_digits_expression(column: str) -> Any:
     """Return a database expression for a telephone column with its separators removed."""
     plainly: Any = F(column)
     for sign in "+-() ":
@@ -23,31 +37,31 @@ def bare(column: str) -> Any:
     return plainly
 
 
-def hidden(text: str) -> bool:
+def is_masked_phone(text: str) -> bool:
     """Return whether some digits of a telephone number are replaced by mask characters.
 
-    >>> [hidden(text) for text in ("138****1234", "138XXXX1234", "138 0000 1234", "0571-88001234x801")]
+    >>> [is_masked_phone(text) for text in ("138****1234", "138XXXX1234", "138 0000 1234", "0571-88001234x801")]
     [True, True, False, False]
     """
     return _HIDDEN.search(text) is not None
 
 
-def listed(text: str) -> str:
+def parse_imported_phone(text: str) -> str:
     """Parse a telephone number from an imported list; a masked one, as in exported lists, gives "".
 
-    >>> listed("138****1234"), listed("138 0000 1234")
+    >>> parse_imported_phone("138****1234"), parse_imported_phone("138 0000 1234")
     ('', '138 0000 1234')
     """
-    return "" if hidden(text) else clean(text)
+    return "" if is_masked_phone(text) else clean_phone_number(text)
 
 
-def mask(text: str) -> str:
+def mask_phone(text: str) -> str:
     """Mask a telephone number, so that it can be recognised but not dialled.
 
-    >>> mask("138 0000 1234"), mask("0571-88001234"), mask("110"), mask("")
+    >>> mask_phone("138 0000 1234"), mask_phone("0571-88001234"), mask_phone("110"), mask_phone("")
     ('138****1234', '****34', '****', '')
     """
-    shown = digits(text)
+    shown = extract_phone_digits(text)
     if len(shown) == 11 and shown.startswith("1"):
         return f"{shown[:3]}****{shown[-4:]}"
     if len(shown) >= 7:

@@ -19,7 +19,7 @@ from mulin.core.people.models import (
     Proof,
     Vacancy,
 )
-from mulin.core.people.queries import with_second_home
+from mulin.core.people.queries import build_second_home_filter
 
 
 class PersonPolicy:
@@ -31,7 +31,7 @@ class PersonPolicy:
 
     @staticmethod
     def _build_second_home_filter(viewer: Viewer) -> Q:
-        return with_second_home(viewer.build_scope_filter("people.read", "other__place_path"))
+        return build_second_home_filter(viewer.build_scope_filter("people.read", "other__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Person) -> bool:
         """Allow reading as in `visible`; changes need people.edit, and cards card.issue, at the person's home."""
@@ -55,7 +55,7 @@ class HouseholdPolicy:
         return viewer.can("people.read" if verb == "read" else "people.edit", row.door.path)
 
 
-class OwnPolicy:
+class PersonOwnedRowPolicy:
     """Access to consents and delegations: the person concerned, and staff of that person's place."""
 
     def __init__(self, person: str) -> None:
@@ -87,7 +87,7 @@ class DataRequestPolicy:
         return viewer.can(verb, row.place_path)
 
 
-class ProofPolicy:
+class CertificatePolicy:
     """Access to certificates: their holder, and staff who manage volunteer hours at their place."""
 
     def visible(self, rows: QuerySet[Proof], viewer: Viewer, purpose: str) -> QuerySet[Proof]:
@@ -148,14 +148,14 @@ class VacancyPolicy:
         return viewer.can(row.verb, row.place_path)
 
 
-def register() -> None:
+def register_policies() -> None:
     gate.register(Vacancy, VacancyPolicy())
     gate.register(DataRequest, DataRequestPolicy())
     gate.register(Person, PersonPolicy())
     gate.register(IdentityNumber, SensitivePolicy())
     gate.register(Mark, SensitivePolicy())
     gate.register(MarkKind, MarkKindPolicy())
-    gate.register(Proof, ProofPolicy())
+    gate.register(Proof, CertificatePolicy())
     gate.register(Household, HouseholdPolicy())
-    gate.register(Consent, OwnPolicy("person"))
-    gate.register(Delegation, OwnPolicy("principal"))
+    gate.register(Consent, PersonOwnedRowPolicy("person"))
+    gate.register(Delegation, PersonOwnedRowPolicy("principal"))

@@ -17,14 +17,14 @@ from django.db.models import Q
 
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.practices.state import get_switches
+from mulin.core.practices.state import get_feature_switches
 from mulin.core.registry import Registry
 from mulin.core.workbench import Cell, Link
 from mulin.core.workbench.action_pages import Text
 
 
 @dataclass
-class Profile:
+class ProfileSection:
     """One app's contribution to a resident's record page.
 
     `glances` are shown under the header, `links` in the 更多操作 menu and `buttons` beside it. `carers` are
@@ -51,7 +51,7 @@ class OpenCase:
     url: str
 
 
-ProfileSource = Callable[[Person, Viewer, datetime], Profile]
+ProfileSource = Callable[[Person, Viewer, datetime], ProfileSection]
 VisitSource = Callable[[Sequence[Person], Viewer, datetime], Iterable[tuple[int, datetime]]]
 VisitCondition = Callable[[Viewer, datetime | None], Q]
 CaseSource = Callable[[Sequence[Person], Viewer], Iterable[OpenCase]]
@@ -66,7 +66,7 @@ def register(name: str, source: ProfileSource) -> None:
     _profiles.add(name, source)
 
 
-def register_visits(name: str, source: VisitSource, *, verb: str, since: VisitCondition | None = None) -> None:
+def register_visit_source(name: str, source: VisitSource, *, verb: str, since: VisitCondition | None = None) -> None:
     """Register a source of last home visits by person's primary key, for holders of the permission `verb`.
 
     `since` returns a `Q` for people visited at or after a time, or ever. Without it the filter by last visit
@@ -77,15 +77,15 @@ def register_visits(name: str, source: VisitSource, *, verb: str, since: VisitCo
         _visited.add(name, since)
 
 
-def register_cases(name: str, source: CaseSource) -> None:
+def register_open_case_source(name: str, source: CaseSource) -> None:
     """Register a function that lists residents' open cases."""
     _cases.add(name, source)
 
 
-def build_profile(person: Person, viewer: Viewer, now: datetime) -> Profile:
+def build_resident_profile(person: Person, viewer: Viewer, now: datetime) -> ProfileSection:
     """Combine all apps' contributions to a resident's record page."""
-    whole = Profile()
-    switches = get_switches()
+    whole = ProfileSection()
+    switches = get_feature_switches()
     for name, source in reversed([*_profiles.items()]):  # the apps, which register last, before core
         if not switches.is_enabled_for(f"{name}:", viewer, person.place_path):
             continue
@@ -100,19 +100,19 @@ def build_profile(person: Person, viewer: Viewer, now: datetime) -> Profile:
     return whole
 
 
-def sees_visits(viewer: Viewer, path: str) -> bool:
+def may_see_visits(viewer: Viewer, path: str) -> bool:
     """Return whether the viewer may see visits at a place, so that finding none means none was recorded."""
     return any(viewer.can(verb, path) for verb, _source in _visits.values())
 
 
-def match_seen_visits(viewer: Viewer) -> Q:
+def build_visits_visible_filter(viewer: Viewer) -> Q:
     """Return a `Q` for the people whose home visits the viewer may see."""
     verbs = {verb for verb, _source in _visits.values()}
     paths = sorted({grant.path for grant in viewer.grants if grant.verb in verbs})
     return reduce(or_, (Q(place_path__startswith=path) for path in paths), Q(pk__in=[]))
 
 
-def match_visited(viewer: Viewer, since: datetime | None) -> Q:
+def build_visited_since_filter(viewer: Viewer, since: datetime | None) -> Q:
     """Return a `Q` for people with a visit visible to the viewer at or after a time, or at any time."""
     found = (match(viewer, since) for name, match in _visited.items() if viewer.can_somewhere(_visits[name][0]))
     return reduce(or_, found, Q(pk__in=[]))

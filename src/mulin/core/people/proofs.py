@@ -12,20 +12,20 @@ from mulin import canon
 from mulin.core.people.models import Proof
 from mulin.core.registry import Registry
 
-Counter = Callable[[Proof], int | None]
-_counters: Registry[str, Counter] = Registry()
+MinutesCounter = Callable[[Proof], int | None]
+_counters: Registry[str, MinutesCounter] = Registry()
 
 
-def register(kind: str, counter: Counter) -> None:
+def register(kind: str, counter: MinutesCounter) -> None:
     """Register the function that recounts certified minutes for a thread kind; None means records are gone."""
     _counters.add(kind, counter)
 
 
-def minutes_today(proof: Proof) -> int | None:
+def recount_certificate_minutes(proof: Proof) -> int | None:
     """Recount a certificate's minutes from the current records; None without a thread or records."""
     return _counters[proof.thread.kind](proof) if proof.thread else None
 
 
-def new_number() -> str:
+def generate_certificate_number() -> str:
     """Return an unguessable certificate number, grouped for printing."""
     return canon.code(secrets.token_hex(16))

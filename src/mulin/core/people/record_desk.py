@@ -19,37 +19,37 @@ from django.views.decorators.cache import never_cache
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people import consent, dealings, entry_text, profile, queries, which
-from mulin.core.people.access_log import log_look, skip_repeated_looks
-from mulin.core.people.actions.delegations import ENTRUSTABLE
-from mulin.core.people.actions.registering import person_version
-from mulin.core.people.calling import may_call, reveal_phone
+from mulin.core.people.access_log import deduplicate_access_log, log_person_access
+from mulin.core.people.actions.delegations import DELEGABLE_PURPOSES
+from mulin.core.people.actions.registering import compute_person_version
+from mulin.core.people.calling import may_call_person, reveal_phone
 from mulin.core.people.cells import build_visit_cell, describe_age, get_home_url
 from mulin.core.people.dealings import Topic
-from mulin.core.people.guests import find_namesakes
+from mulin.core.people.guests import list_resident_namesakes
 from mulin.core.people.models import Consent, Delegation, Merge, Person
-from mulin.core.people.phone import mask
-from mulin.core.people.record_particulars import build_particulars, list_particular_links
-from mulin.core.places.queries import full_address
-from mulin.core.records.days import local_day
-from mulin.core.submit import press
-from mulin.core.workbench import Cell, Link, Record, Subject, render_record
+from mulin.core.people.phone import mask_phone
+from mulin.core.people.record_particulars import build_particulars_context, list_particulars_action_links
+from mulin.core.places.queries import format_full_address
+from mulin.core.records.days import to_local_date
+from mulin.core.submit import refusal_as_message
+from mulin.core.workbench import ActionSubject, Cell, Link, Record, render_record
 
 ROWS, DEEPEST = 20, 50  # lines of one page of the timeline, and its pages
 
 
-def get_person(viewer: Viewer, uuid: UUID | None, verb: str = "read", *, guests: bool = False) -> Person:
+def get_person_or_404(viewer: Viewer, uuid: UUID | None, verb: str = "read", *, guests: bool = False) -> Person:
     """Return a resident (with `guests`, also a guest) for whom the viewer has this permission, or raise 404."""
     rows = Person.with_guests if guests else Person.objects
-    person = gate.get(rows.select_related("place__parent"), viewer, "read", uuid=uuid)
-    gate.need(viewer, verb, person)
+    person = gate.get_visible_or_404(rows.select_related("place__parent"), viewer, "read", uuid=uuid)
+    gate.require_permission(viewer, verb, person)
     return person
 
 
-def build_subject(person: Person, **context: object) -> Subject:
-    """Build the header and sidebar (`Subject`) of an action page about a person."""
-    return Subject(
+def build_person_page_subject(person: Person, **context: object) -> ActionSubject:
+    """Build the header and sidebar (`ActionSubject`) of an action page about a person."""
+    return ActionSubject(
         title=person.name,
         url=reverse("people:person", args=[person.uuid]),
         parent=Link(_("来宾"), reverse("people:guests"))
@@ -58,22 +58,22 @@ def build_subject(person: Person, **context: object) -> Subject:
         facts="people/guest_facts.html" if person.guest else "people/person_facts.html",
         context=lambda: {
             "person": person,
-            "address": full_address(person.place),
-            "masked_phone": mask(person.phone),
+            "address": format_full_address(person.place),
+            "masked_phone": mask_phone(person.phone),
             **context,
         },
     )
 
 
-def list_merges(person: Person) -> list[dict[str, Any]]:
+def list_person_merges(person: Person) -> list[dict[str, Any]]:
     """Return the merges into a record with their time and author; the last one can be undone."""
     rows = list(Merge.objects.filter(other__merged_into=person).select_related("other__place").order_by("-pk"))
-    names = entry_text.names(row.made_by for row in rows)
+    names = entry_text.get_actor_names(row.made_by for row in rows)
     last = next((row for row in rows if row.kept_id == person.pk), None)
     return [{"row": row, "by": names.get(row.made_by, ""), "last": row is last} for row in rows]
 
 
-def _list_links(person: Person) -> list[Link]:
+def _list_record_action_links(person: Person) -> list[Link]:
     record, rights = _("档案"), _("授权和权利")
 
     def link(label: str, name: str, icon: str, group: str, query: str = "", *, frequent: bool = False) -> Link:
@@ -99,7 +99,7 @@ def _build_timeline(request: Request, person: Person) -> dict[str, Any]:
     asked, topic = request.GET.get("page", ""), request.GET.get("topic", "")
     number = min(max(int(asked), 1), DEEPEST) if asked.isdecimal() and len(asked) < 4 else 1
     topic = topic if topic in Topic.values else ""
-    rows = dealings.latest(person, request.viewer, number * ROWS + 1, topic)[(number - 1) * ROWS :]
+    rows = dealings.list_person_history(person, request.viewer, number * ROWS + 1, topic)[(number - 1) * ROWS :]
     return {
         "timeline": rows[:ROWS],
         "topic": topic,
@@ -112,8 +112,8 @@ def _build_timeline(request: Request, person: Person) -> dict[str, Any]:
 
 
 def _list_delegations(person: Person, viewer: Viewer, today: date) -> list[tuple[Delegation, list[Any], bool]]:
-    names = dict(ENTRUSTABLE)
-    rows = gate.visible(Delegation.objects.filter(principal=person), viewer, "read").select_related("delegate")
+    names = dict(DELEGABLE_PURPOSES)
+    rows = gate.filter_visible(Delegation.objects.filter(principal=person), viewer, "read").select_related("delegate")
     return [
         (
             row,
@@ -124,11 +124,11 @@ def _list_delegations(person: Person, viewer: Viewer, today: date) -> list[tuple
     ]
 
 
-def _list_glances(person: Person, viewer: Viewer, now: datetime) -> list[tuple[Any, Cell]]:
+def _list_summary_items(person: Person, viewer: Viewer, now: datetime) -> list[tuple[Any, Cell]]:
     glances = []
-    if profile.sees_visits(viewer, person.place_path):
+    if profile.may_see_visits(viewer, person.place_path):
         visited = profile.find_last_visits([person], viewer, now).get(person.pk)
-        glances.append((_("上次走访"), build_visit_cell(visited, local_day(now))))
+        glances.append((_("上次走访"), build_visit_cell(visited, to_local_date(now))))
     if cases := profile.find_open_cases([person], viewer).get(person.pk):
         url = (
             cases[0].url
@@ -139,17 +139,23 @@ def _list_glances(person: Person, viewer: Viewer, now: datetime) -> list[tuple[A
     return glances
 
 
-def _serve_guest(request: Request, guest: Person, call: dict[str, str]) -> HttpResponse:
+def _render_guest_record(request: Request, guest: Person, call: dict[str, str]) -> HttpResponse:
     viewer = request.viewer
-    log_look([guest.uuid], field="dealings", purpose=gettext_noop("查看居民档案"), viewer=viewer, now=timezone.now())
-    may_edit, rights = gate.may(viewer, "people.edit", guest), reverse("access:rights", args=[guest.uuid])
-    namesakes = gate.visible(find_namesakes(guest), viewer, "search").select_related("place") if may_edit else ()
+    log_person_access(
+        [guest.uuid], field="dealings", purpose=gettext_noop("查看居民档案"), viewer=viewer, now=timezone.now()
+    )
+    may_edit, rights = gate.has_permission(viewer, "people.edit", guest), reverse("access:rights", args=[guest.uuid])
+    namesakes = (
+        gate.filter_visible(list_resident_namesakes(guest), viewer, "search").select_related("place")
+        if may_edit
+        else ()
+    )
     context = {
         **_build_timeline(request, guest),
-        "namesakes": [(one, which.said(queries.candidate(one))) for one in namesakes],
-        "merges": list_merges(guest),
+        "namesakes": [(one, which.describe_namesake(queries.build_namesake(one))) for one in namesakes],
+        "merges": list_person_merges(guest),
         "may_edit": may_edit,
-        "may_call": may_call(viewer, guest),
+        "may_call": may_call_person(viewer, guest),
         "call": call,
     }
     links = [
@@ -159,76 +165,78 @@ def _serve_guest(request: Request, guest: Person, call: dict[str, str]) -> HttpR
         Link(_("本人要资料副本"), f"{rights}?kind=copy", "shield-check"),
         Link(_("本人要求删除"), f"{rights}?kind=erasure", "shield-check"),
     ]
-    record = Record(**vars(build_subject(guest, **context)), template="people/guest.html")
+    record = Record(**vars(build_person_page_subject(guest, **context)), template="people/guest.html")
     return render_record(request, record, links=links if may_edit else ())
 
 
-def _describe_member(person: Person, today: date) -> str:
+def _describe_household_member(person: Person, today: date) -> str:
     return " · ".join(filter(None, (person.get_relation_display(), describe_age(person, today))))
 
 
-@skip_repeated_looks()
-def serve_person(request: Request, person: Person, identity_number: str = "", **call: str) -> HttpResponse:
+@deduplicate_access_log()
+def render_person_record(request: Request, person: Person, identity_number: str = "", **call: str) -> HttpResponse:
     """Render a person's record and log the access, optionally with a revealed identity or phone number."""
     if person.guest:
-        return _serve_guest(request, person, call)
+        return _render_guest_record(request, person, call)
     viewer, now = request.viewer, timezone.now()
-    today, may_edit = local_day(now), gate.may(viewer, "people.edit", person)
-    log_look([person.uuid], field="dealings", purpose=gettext_noop("查看居民档案"), viewer=viewer, now=now)
-    parts, merges = profile.build_profile(person, viewer, now), list_merges(person)
-    consents = gate.visible(Consent.objects.filter(person=person), viewer, "read").select_related("given_by")
+    today, may_edit = to_local_date(now), gate.has_permission(viewer, "people.edit", person)
+    log_person_access([person.uuid], field="dealings", purpose=gettext_noop("查看居民档案"), viewer=viewer, now=now)
+    parts, merges = profile.build_resident_profile(person, viewer, now), list_person_merges(person)
+    consents = gate.filter_visible(Consent.objects.filter(person=person), viewer, "read").select_related("given_by")
     consents_shown = sorted(consents, key=lambda row: (row.withdrawn_at is not None, -row.pk))
     delegations = _list_delegations(person, viewer, today)
-    household = [one for one in queries.household_of(person, viewer=viewer) if one.pk != person.pk]
-    particulars = build_particulars(person, viewer, now)
+    household = [one for one in queries.list_household_members(person, viewer=viewer) if one.pk != person.pk]
+    particulars = build_particulars_context(person, viewer, now)
     context = {
         **parts.context,
         **particulars,
         "identity_number": identity_number,
         **_build_timeline(request, person),
-        "profile": replace(parts, glances=[*_list_glances(person, viewer, now), *parts.glances]),
+        "profile": replace(parts, glances=[*_list_summary_items(person, viewer, now), *parts.glances]),
         "age": describe_age(person, today),
         "home_url": get_home_url(person.place) if viewer.can("people.read", person.place_path) else "",
-        "household": [(one, _describe_member(one, today)) for one in household],
+        "household": [(one, _describe_household_member(one, today)) for one in household],
         "consents": consents_shown,
         "consents_held": sum(row.withdrawn_at is None for row in consents_shown),
         "delegations": delegations,
         "proxies": list(dict.fromkeys(row.delegate.name for row, _purposes, over in delegations if not over)),
         "merges": merges,
-        "second_homes": [full_address(one["row"].other.place) for one in merges if one["row"].two_homes],
-        "child": consent.is_child(person.birth_year, today, person.birth_date),
+        "second_homes": [format_full_address(one["row"].other.place) for one in merges if one["row"].two_homes],
+        "child": consent.may_be_under_14(person.birth_year, today, person.birth_date),
         "may_edit": may_edit,
-        "version": person_version(person) if may_edit else "",
-        "may_call": may_call(viewer, person),
+        "version": compute_person_version(person) if may_edit else "",
+        "may_call": may_call_person(viewer, person),
         "call": call,
     }
-    record = Record(**vars(build_subject(person, **context)), template="people/person.html", dated=person)
-    links = [*_list_links(person), *list_particular_links(person, particulars)] if may_edit else []
+    record = Record(**vars(build_person_page_subject(person, **context)), template="people/person.html", dated=person)
+    links = (
+        [*_list_record_action_links(person), *list_particulars_action_links(person, particulars)] if may_edit else []
+    )
     return render_record(request, record, links=[*links, *parts.links])
 
 
-@page(verb="people.read")
+@declare_page_access(verb="people.read")
 @never_cache
 def show_person(request: Request, uuid: UUID) -> HttpResponse:
     """Show a person's record and log the access; a merged record redirects to the one that was kept."""
     merged = Person.records.filter(uuid=uuid).values_list("merged_into__uuid", flat=True).first()
     if merged is not None:
         return redirect("people:person", merged)
-    return serve_person(request, get_person(request.viewer, uuid, guests=True))
+    return render_person_record(request, get_person_or_404(request.viewer, uuid, guests=True))
 
 
-@page(verb="people.edit", get=False, post=True)
-def call(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb="people.edit", get=False, post=True)
+def reveal_phone_number(request: Request, uuid: UUID) -> HttpResponse:
     """Show a person's record with the phone number as a dial link, and a link back to the previous page."""
-    person, back = get_person(request.viewer, uuid, guests=True), request.POST.get("back", "")
-    if not may_call(request.viewer, person):
+    person, back = get_person_or_404(request.viewer, uuid, guests=True), request.POST.get("back", "")
+    if not may_call_person(request.viewer, person):
         raise Http404
     url = reverse("people:person", args=[uuid])
     is_elsewhere = back.startswith("/") and url_has_allowed_host_and_scheme(back, None) and not back.startswith(url)
-    with press(request, messages.WARNING):
+    with refusal_as_message(request, messages.WARNING):
         number = reveal_phone(person, request.viewer, timezone.now())
         # Another resident's number was shown by a POST; the way back leads to her record.
-        return serve_person(
+        return render_person_record(
             request,
             person,
             number=number,

@@ -14,11 +14,11 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people import encryption, entry_text
 from mulin.core.people.badges import TONES
-from mulin.core.people.handovers import describe_handover, list_handovers
-from mulin.core.people.mark_kinds import map_kinds
+from mulin.core.people.handovers import describe_handover, list_data_handovers
+from mulin.core.people.mark_kinds import get_mark_kinds_by_code
 from mulin.core.people.models import IdentityNumber, Mark, MarkKind, Person
-from mulin.core.people.sensitive import admit, may_see_sensitive, read_ethnicities
-from mulin.core.records.days import local_day
+from mulin.core.people.sensitive import authorize_sensitive_read, may_see_sensitive_data, read_ethnicities
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Link
 
 PURPOSE = gettext_noop("查看居民档案")
@@ -26,7 +26,7 @@ HANDOVERS = 20  # the newest; her copy has all
 
 
 @dataclass(frozen=True)
-class MarkLine:
+class MarkDisplayRow:
     """A resident's mark as shown on the record page on a given day."""
 
     mark: Mark
@@ -54,39 +54,43 @@ class MarkLine:
         return not self.is_over and self.mark.check_due_on <= self.today
 
 
-def _list_marks(person: Person, viewer: Viewer, now: datetime) -> list[MarkLine]:
-    marks = list(gate.visible(Mark.objects.in_use().filter(person=person), viewer, "list").order_by("pk"))
+def _list_mark_rows(person: Person, viewer: Viewer, now: datetime) -> list[MarkDisplayRow]:
+    marks = list(gate.filter_visible(Mark.objects.in_use().filter(person=person), viewer, "list").order_by("pk"))
     if not marks:
         return []
     # Called to log the access; the query above has already applied the permission.
-    admit([person], field="marks", purpose=PURPOSE, viewer=viewer, now=now)
-    kinds = map_kinds()
-    return sorted((MarkLine(mark, kinds[mark.kind], local_day(now)) for mark in marks), key=lambda line: line.is_over)
+    authorize_sensitive_read([person], field="marks", purpose=PURPOSE, viewer=viewer, now=now)
+    kinds = get_mark_kinds_by_code()
+    return sorted(
+        (MarkDisplayRow(mark, kinds[mark.kind], to_local_date(now)) for mark in marks), key=lambda line: line.is_over
+    )
 
 
-def _describe_number(person: Person) -> str:
+def _get_identity_number_state(person: Person) -> str:
     """Return "kept" or "lost" for a stored identity number's key, or "" if none is stored; decrypts nothing."""
     key = IdentityNumber.objects.filter(person=person).values_list("under_key", flat=True).first()
-    return "" if key is None else "kept" if any(one.name == key for one in encryption.list_keys()) else "lost"
+    return (
+        "" if key is None else "kept" if any(one.name == key for one in encryption.list_encryption_keys()) else "lost"
+    )
 
 
-def build_particulars(person: Person, viewer: Viewer, now: datetime) -> dict[str, Any]:
+def build_particulars_context(person: Person, viewer: Viewer, now: datetime) -> dict[str, Any]:
     """Return the context of `people/particulars.html`, and log access to the sensitive data it shows."""
-    if not may_see_sensitive(viewer, person):
+    if not may_see_sensitive_data(viewer, person):
         return {}
-    handovers = list(list_handovers(person)[:HANDOVERS])
-    names = entry_text.names(row.made_by for row in handovers)
+    handovers = list(list_data_handovers(person)[:HANDOVERS])
+    names = entry_text.get_actor_names(row.made_by for row in handovers)
     ethnicities = read_ethnicities([person], viewer=viewer, purpose=PURPOSE, now=now) if person.ethnicity else {}
     return {
         "sees_sensitive": True,
         "ethnicity": ethnicities.get(person.pk, ""),
-        "number_state": _describe_number(person),
-        "marks": _list_marks(person, viewer, now),
+        "number_state": _get_identity_number_state(person),
+        "marks": _list_mark_rows(person, viewer, now),
         "handovers": [(row.made_at, names.get(row.made_by, ""), describe_handover(row)) for row in handovers],
     }
 
 
-def list_particular_links(person: Person, context: dict[str, Any]) -> list[Link]:
+def list_particulars_action_links(person: Person, context: dict[str, Any]) -> list[Link]:
     """Return the menu links (更多操作) that edit a resident's details, identity number and marks."""
 
     def link(label: str, name: str, icon: str, query: str = "") -> Link:

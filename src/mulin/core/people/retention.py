@@ -10,110 +10,138 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.gate import SYSTEM
 from mulin.core.people import guests, personal_data
-from mulin.core.people.erasing import forget
+from mulin.core.people.erasing import erase_person
 from mulin.core.people.models import Consent, DataRequest, Delegation, Handover, Mark, Person
-from mulin.core.people.own_personal_data import forget_words
+from mulin.core.people.own_personal_data import erase_data_request_texts
 from mulin.core.records import retention
-from mulin.core.records.days import local_day
-from mulin.core.records.retention import Kept, before
+from mulin.core.records.days import to_local_date
+from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 from mulin.core.refusals import Refusal
 
 THREE_YEARS = 1096
 _PROOF = _("要能证明当初有没有同意、有没有委托：三年（民法典第一百八十八条，诉讼时效）")
 
 
-def _consents(now: datetime, days: int) -> QuerySet[Consent]:
-    return Consent.objects.filter(withdrawn_at__lt=before(now, days)).order_by("pk")
+def _list_expired_consents(now: datetime, days: int) -> QuerySet[Consent]:
+    return Consent.objects.filter(withdrawn_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _delegations(now: datetime, days: int) -> QuerySet[Delegation]:
-    return Delegation.objects.filter(ends_on__lt=local_day(before(now, days))).order_by("pk")
+def _list_expired_delegations(now: datetime, days: int) -> QuerySet[Delegation]:
+    return Delegation.objects.filter(ends_on__lt=to_local_date(compute_retention_cutoff(now, days))).order_by("pk")
 
 
-def _requests(now: datetime, days: int) -> QuerySet[DataRequest]:
-    rows = DataRequest.objects.filter(answered_at__lt=before(now, days)).exclude(state=DataRequest.State.OPEN)
+def _list_expired_data_requests(now: datetime, days: int) -> QuerySet[DataRequest]:
+    rows = DataRequest.objects.filter(answered_at__lt=compute_retention_cutoff(now, days)).exclude(
+        state=DataRequest.State.OPEN
+    )
     return rows.select_related("thread", "words", "reason").order_by("pk")
 
 
-def _drop_requests(rows: Sequence[DataRequest], now: datetime) -> int:
+def _delete_data_requests(rows: Sequence[DataRequest], now: datetime) -> int:
     for row in rows:
-        forget_words(row, by=SYSTEM, now=now)
-    return retention.delete(rows, now)
+        erase_data_request_texts(row, by=SYSTEM, now=now)
+    return retention.delete_rows(rows, now)
 
 
-def _gone(now: datetime, days: int) -> QuerySet[Person]:
+def _list_long_departed_people(now: datetime, days: int) -> QuerySet[Person]:
     """Return people who left before the cutoff and have no open request and nothing open in any app."""
-    rows = Person.objects.filter(left_on__lt=local_day(before(now, days)))
+    rows = Person.objects.filter(left_on__lt=to_local_date(compute_retention_cutoff(now, days)))
     rows = rows.exclude(data_requests__state=DataRequest.State.OPEN)
-    return personal_data.not_busy(rows).order_by("pk")
+    return personal_data.exclude_people_with_open_items(rows).order_by("pk")
 
 
-def _idle_guests(now: datetime, days: int) -> QuerySet[Person]:
-    since = before(now, days)
+def _list_inactive_guests(now: datetime, days: int) -> QuerySet[Person]:
+    since = compute_retention_cutoff(now, days)
     rows = guests.list_guests().filter(added_at__lt=since).exclude(data_requests__state=DataRequest.State.OPEN)
-    return personal_data.not_busy(guests.exclude_active(rows, since)).order_by("pk")
+    return personal_data.exclude_people_with_open_items(guests.exclude_active(rows, since)).order_by("pk")
 
 
-def _forget(rows: Sequence[Person], now: datetime) -> int:
+def _erase_expired_people(rows: Sequence[Person], now: datetime) -> int:
     gone = 0
     for row in rows:
         try:
-            forget(person=row, by=SYSTEM, now=now)
+            erase_person(person=row, by=SYSTEM, now=now)
         except Refusal:  # something came up since it was asked who is busy: another night
             continue
         gone += 1
     return gone
 
 
-def _marks(now: datetime, days: int) -> QuerySet[Mark]:
-    day = local_day(before(now, days))
+def _list_expired_marks(now: datetime, days: int) -> QuerySet[Mark]:
+    day = to_local_date(compute_retention_cutoff(now, days))
     return Mark.objects.filter(Q(ends_on__lt=day) | Q(check_due_on__lt=day)).order_by("pk")
 
 
-def _handovers(now: datetime, days: int) -> QuerySet[Handover]:
-    return Handover.objects.filter(made_at__lt=before(now, days)).order_by("pk")
+def _list_expired_handovers(now: datetime, days: int) -> QuerySet[Handover]:
+    return Handover.objects.filter(made_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _drop_handovers(rows: Sequence[Handover], now: datetime) -> int:
-    retention.delete(rows, now)  # counts the people in them too
+def _delete_handovers(rows: Sequence[Handover], now: datetime) -> int:
+    retention.delete_rows(rows, now)  # counts the people in them too
     return len(rows)
 
 
-def register() -> None:
-    retention.register(Kept("people.consents", _("收回了的同意"), THREE_YEARS, _PROOF, _consents, retention.delete))
+def register_retention() -> None:
     retention.register(
-        Kept("people.delegations", _("结束了的委托"), THREE_YEARS, _PROOF, _delegations, retention.delete)
+        RetentionCategory(
+            "people.consents", _("收回了的同意"), THREE_YEARS, _PROOF, _list_expired_consents, retention.delete_rows
+        )
     )
     retention.register(
-        Kept(
+        RetentionCategory(
+            "people.delegations",
+            _("结束了的委托"),
+            THREE_YEARS,
+            _PROOF,
+            _list_expired_delegations,
+            retention.delete_rows,
+        )
+    )
+    retention.register(
+        RetentionCategory(
             "people.requests",
             _("答复过的资料申请"),
             THREE_YEARS,
             _("要能证明答复过本人；三年是本地定的"),
-            _requests,
-            _drop_requests,
+            _list_expired_data_requests,
+            _delete_data_requests,
             floor=THREE_YEARS,
             floor_source=_("参照三年的诉讼时效（民法典第一百八十八条）"),
         )
     )
     retention.register(
-        Kept(
+        RetentionCategory(
             "people.left",
             _("搬走了的人的登记"),
             731,
             _("事情办完就不该再留（个人信息保护法第十九条）；两年是本地定的"),
-            _gone,
-            _forget,
+            _list_long_departed_people,
+            _erase_expired_people,
         )
     )
     source = _("从最后一次参加活动算起；事情办完就不该再留（个人信息保护法第十九条），两年是本地定的")
-    retention.register(Kept("people.guests", _("来宾的姓名和电话"), 731, source, _idle_guests, _forget))
+    retention.register(
+        RetentionCategory(
+            "people.guests", _("来宾的姓名和电话"), 731, source, _list_inactive_guests, _erase_expired_people
+        )
+    )
     title, source = (
         _("结束了的、到期没有核实的标签"),
         _("不再准确就不该再留（个人信息保护法第八条、第十九条）；两年是本地定的"),
     )
-    retention.register(Kept("people.marks", title, 731, source, _marks, retention.delete))
+    retention.register(
+        RetentionCategory("people.marks", title, 731, source, _list_expired_marks, retention.delete_rows)
+    )
     title, law = _("对外提供记录"), _("网络数据安全管理条例第十二条，至少三年")
     retention.register(
-        Kept("people.handovers", title, THREE_YEARS, law, _handovers, _drop_handovers, THREE_YEARS, floor_source=law)
+        RetentionCategory(
+            "people.handovers",
+            title,
+            THREE_YEARS,
+            law,
+            _list_expired_handovers,
+            _delete_handovers,
+            THREE_YEARS,
+            floor_source=law,
+        )
     )

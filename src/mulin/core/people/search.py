@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.people.models import Person
 from mulin.core.records import search
-from mulin.core.records.search import Kind, Text
+from mulin.core.records.search import SearchKind, SearchText
 from mulin.core.registry import DeprecatedList, Registry
 
 PERSON = "person"
@@ -33,7 +33,7 @@ by_paper = DeprecatedList(register_number_lookup)
 by_phone = DeprecatedList(register_phone_lookup)
 
 
-def holder(text: str) -> int | None:
+def find_card_holder(text: str) -> int | None:
     """Return the primary key of the person whose card or other numbered document has this number, or None."""
     return next((pk for whose in _number_lookups.values() if (pk := whose(text))), None)
 
@@ -43,32 +43,32 @@ def list_phone_matches(digits: str) -> list[QuerySet[Any, Any]]:
     return [lookup(digits) for lookup in _phone_lookups.values()]
 
 
-def _people(keys: Sequence[int] | None) -> Iterator[Text]:
+def _list_person_index_texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
     rows = Person.objects.order_by("pk") if keys is None else Person.objects.filter(pk__in=keys).order_by("pk")
     for pk, name in rows.values_list("pk", "name_key").iterator(chunk_size=2000):
-        yield Text(pk, name)
+        yield SearchText(pk, name)
 
 
-def name(person: Person) -> None:
+def index_person(person: Person) -> None:
     """Add a resident to the search index under the current name; guests are not indexed."""
     if not person.guest:
-        search.index(PERSON, person.pk, person.name_key)
+        search.index_search_text(PERSON, person.pk, person.name_key)
 
 
-def name_all(people: Sequence[Person]) -> None:
+def index_people(people: Sequence[Person]) -> None:
     """Add several people to the search index."""
-    search.index_many(PERSON, (Text(person.pk, person.name_key) for person in people))
+    search.index_search_texts(PERSON, (SearchText(person.pk, person.name_key) for person in people))
 
 
-def forget(person: Person) -> None:
+def remove_person_from_index(person: Person) -> None:
     """Remove a person's record from the search index after it was merged into another."""
-    search.forget(PERSON, [person.pk])
+    search.remove_from_search_index(PERSON, [person.pk])
 
 
-def _deleted(instance: Person, **_: Any) -> None:
-    search.forget(PERSON, [instance.pk])
+def _on_person_deleted(instance: Person, **_: Any) -> None:
+    search.remove_from_search_index(PERSON, [instance.pk])
 
 
-def register() -> None:
-    search.register(Kind(PERSON, _("居民"), Person.objects.count, _people))
-    post_delete.connect(_deleted, sender=Person, dispatch_uid="people.search")
+def register_search() -> None:
+    search.register(SearchKind(PERSON, _("居民"), Person.objects.count, _list_person_index_texts))
+    post_delete.connect(_on_person_deleted, sender=Person, dispatch_uid="people.search")

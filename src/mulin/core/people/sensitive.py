@@ -7,7 +7,7 @@ from datetime import datetime
 from typing import TypeVar
 
 from mulin.core.gate import Viewer
-from mulin.core.people.access_log import log_look
+from mulin.core.people.access_log import log_person_access
 from mulin.core.people.models import SENSITIVE, Person
 
 FIELDS = ("identity", "marks", "ethnicity")  # as the access log names them
@@ -16,28 +16,33 @@ BATCH = 10_000  # keys in one query; SQLite takes 32,766
 Item = TypeVar("Item")
 
 
-def may_see_sensitive(viewer: Viewer, person: Person) -> bool:
+def may_see_sensitive_data(viewer: Viewer, person: Person) -> bool:
     """Return whether the viewer has the sensitive data permission where the person is registered."""
     return viewer.can(SENSITIVE, person.place_path)
 
 
-def admit(people: Iterable[Person], *, field: str, purpose: str, viewer: Viewer, now: datetime) -> list[Person]:
+def authorize_sensitive_read(
+    people: Iterable[Person], *, field: str, purpose: str, viewer: Viewer, now: datetime
+) -> list[Person]:
     """Return the people whose sensitive data the viewer may see, and log an access for each.
 
     `field` is one of `FIELDS`. `purpose` is a set phrase marked with `gettext_noop`, and names no mark.
     """
     paths = tuple(grant.path for grant in viewer.grants if grant.verb == SENSITIVE)
     allowed = list({person.pk: person for person in people if person.place_path.startswith(paths)}.values())
-    log_look([person.uuid for person in allowed], field=field, purpose=purpose, viewer=viewer, now=now)
+    log_person_access([person.uuid for person in allowed], field=field, purpose=purpose, viewer=viewer, now=now)
     return allowed
 
 
 def read_ethnicities(people: Iterable[Person], *, viewer: Viewer, purpose: str, now: datetime) -> dict[int, str]:
     """Return the ethnicity ("" if unknown) of each person the viewer may see, and log the access."""
-    return {one.pk: one.ethnicity for one in admit(people, field="ethnicity", purpose=purpose, viewer=viewer, now=now)}
+    return {
+        one.pk: one.ethnicity
+        for one in authorize_sensitive_read(people, field="ethnicity", purpose=purpose, viewer=viewer, now=now)
+    }
 
 
-def in_batches(items: Sequence[Item]) -> Iterator[Sequence[Item]]:
+def split_into_batches(items: Sequence[Item]) -> Iterator[Sequence[Item]]:
     """Yield slices of a sequence that are small enough for one query."""
     for start in range(0, len(items), BATCH):
         yield items[start : start + BATCH]

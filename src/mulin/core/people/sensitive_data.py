@@ -10,57 +10,62 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core.gate import Viewer
 from mulin.core.people import encryption, merging, personal_data
-from mulin.core.people.handovers import describe_handover, list_handovers
-from mulin.core.people.mark_kinds import map_kinds
-from mulin.core.people.merging import Merging, Part
+from mulin.core.people.handovers import describe_handover, list_data_handovers
+from mulin.core.people.mark_kinds import get_mark_kinds_by_code
+from mulin.core.people.merging import MergeContext, MergeRules
 from mulin.core.people.models import HandoverSubject, IdentityNumber, Mark, Person
-from mulin.core.people.personal_data import Done, Fate, Row
-from mulin.core.refusals import need
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.refusals import require
 
 
-def _list_facts(person: Person) -> Iterator[Row]:
+def _list_sensitive_data(person: Person) -> Iterator[PersonalDataRow]:
     where = _("居民登记")
     for row in IdentityNumber.objects.filter(person=person):
-        yield Row(row.recorded_at, _("身份证号"), encryption.decrypt(row) or _("登记过，现在读不出来"), where)
+        yield PersonalDataRow(
+            row.recorded_at, _("身份证号"), encryption.decrypt_identity_number(row) or _("登记过，现在读不出来"), where
+        )
     marks = list(person.marks.order_by("pk"))
-    kinds = map_kinds() if marks else {}
+    kinds = get_mark_kinds_by_code() if marks else {}
     for mark in marks:
         said = [kinds[mark.kind].title, mark.value]
         if mark.starts_on:
             said.append(_("%(day)s 起") % {"day": mark.starts_on.isoformat()})
         if mark.ends_on:
             said.append(_("到 %(day)s 为止") % {"day": mark.ends_on.isoformat()})
-        yield Row(mark.checked_on, _("登记的情况"), " · ".join(filter(None, said)), where)
+        yield PersonalDataRow(mark.checked_on, _("登记的情况"), " · ".join(filter(None, said)), where)
 
 
-def _fate_of_facts(person: Person) -> Iterator[Fate]:
-    yield Fate(IdentityNumber.objects.filter(person=person))
-    yield Fate(person.marks.all())
+def _preview_sensitive_data_erasure(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(IdentityNumber.objects.filter(person=person))
+    yield ErasureOutcome(person.marks.all())
 
 
-def _erase_facts(person: Person, by: Viewer, now: datetime) -> Done:  # noqa: ARG001
-    return Done(IdentityNumber.objects.filter(person=person).delete()[0] + person.marks.all().delete()[0])
+def _erase_sensitive_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+    return ErasureResult(IdentityNumber.objects.filter(person=person).delete()[0] + person.marks.all().delete()[0])
 
 
-def _list_handovers(person: Person) -> Iterator[Row]:
-    for row in list_handovers(person):
-        yield Row(row.made_at, _("交给别的单位"), describe_handover(row), _("对外提供记录"))
+def _list_handover_data(person: Person) -> Iterator[PersonalDataRow]:
+    for row in list_data_handovers(person):
+        yield PersonalDataRow(row.made_at, _("交给别的单位"), describe_handover(row), _("对外提供记录"))
 
 
-def _fate_of_handovers(person: Person) -> Iterator[Fate]:
-    yield Fate(HandoverSubject.objects.filter(person=person))
+def _preview_handover_erasure(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(HandoverSubject.objects.filter(person=person))
 
 
-def _erase_handovers(person: Person, by: Viewer, now: datetime) -> Done:  # noqa: ARG001
-    return Done(HandoverSubject.objects.filter(person=person).delete()[0])
+def _erase_handovers(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+    return ErasureResult(HandoverSubject.objects.filter(person=person).delete()[0])
 
 
-def _settle(work: Merging) -> None:
+def _resolve_sensitive_merge_conflicts(work: MergeContext) -> None:
     """Refuse to merge differing identity numbers; of two open marks of a kind, the later review wins."""
-    numbers = [encryption.decrypt(row) for row in IdentityNumber.objects.filter(person__in=(work.kept, work.other))]
+    numbers = [
+        encryption.decrypt_identity_number(row)
+        for row in IdentityNumber.objects.filter(person__in=(work.kept, work.other))
+    ]
     if len(numbers) > 1:
-        need(None not in numbers, _("两份登记都有身份证号，但密钥不对，没法比对。请先重新登记或删除读不出的号码。"))
-        need(len(set(numbers)) == 1, _("两份登记的身份证号不同，是两个人，不能合并。如果号码登记错了，请先改正。"))
+        require(None not in numbers, _("两份登记都有身份证号，但密钥不对，没法比对。请先重新登记或删除读不出的号码。"))
+        require(len(set(numbers)) == 1, _("两份登记的身份证号不同，是两个人，不能合并。如果号码登记错了，请先改正。"))
     hers = {mark.kind: mark for mark in work.kept.marks.filter(ends_on=None)}
     for mark in work.other.marks.filter(ends_on=None, kind__in=hers).order_by("pk"):
         kept = hers[mark.kind]
@@ -74,25 +79,25 @@ def _settle(work: Merging) -> None:
             work.update_rows(row, value=mark.value)
 
 
-def register() -> None:
+def register_sensitive_data() -> None:
     """Register identity numbers, marks and handovers for data copies, erasure and merging."""
     personal_data.register(
         "marks",
         gettext_lazy("身份证号和登记的情况"),
-        lines=_list_facts,
-        fates=_fate_of_facts,
-        erase=_erase_facts,
+        lines=_list_sensitive_data,
+        fates=_preview_sensitive_data_erasure,
+        erase=_erase_sensitive_data,
         covers=["people.IdentityNumber", "people.Mark"],
         rank=97,
     )
     personal_data.register(
         "handovers",
         gettext_lazy("对外提供记录"),
-        lines=_list_handovers,
-        fates=_fate_of_handovers,
+        lines=_list_handover_data,
+        fates=_preview_handover_erasure,
         erase=_erase_handovers,
         covers=["people.Handover", "people.HandoverSubject"],
         rank=96,
     )
     moves = ("people.IdentityNumber.person", "people.Mark.person", "people.HandoverSubject.person")
-    merging.register("marks", Part(moves=moves, settle=_settle))
+    merging.register("marks", MergeRules(moves=moves, settle=_resolve_sensitive_merge_conflicts))

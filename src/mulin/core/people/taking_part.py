@@ -8,40 +8,42 @@ from collections.abc import Callable, Iterable
 from django.db.models import Q
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.people.ages import find_last_birth_date
+from mulin.core.people.ages import compute_latest_birth_date
 from mulin.core.people.models import Person
 from mulin.core.records import definitions
-from mulin.core.records.definitions import Case, Definition, Door, Span
+from mulin.core.records.definitions import IndicatorDefinition, IndicatorLink, MonthRange, Observation
 from mulin.core.registry import Registry
 
-Source = Callable[[Span], Iterable[int | None]]
-_SOURCES: Registry[str, Source] = Registry()
+ParticipantSource = Callable[[MonthRange], Iterable[int | None]]
+_SOURCES: Registry[str, ParticipantSource] = Registry()
 
 
-def register(name: str, source: Source) -> None:
+def register(name: str, source: ParticipantSource) -> None:
     """Register an app's function that returns the primary keys of the people who took part in a period."""
     _SOURCES.add(name, source)
 
 
-def _living(span: Span, older_than: int) -> dict[int, str]:
+def _map_residents_to_compounds(span: MonthRange, older_than: int) -> dict[int, str]:
     rows = Person.objects.filter(Q(left_on=None) | Q(left_on__gt=span.last), added_at__lt=span.end)
     if older_than:
         by_year = Q(birth_date=None, birth_year__lt=span.last.year - older_than)
-        rows = rows.filter(by_year | Q(birth_date__lte=find_last_birth_date(older_than, span.last)))
+        rows = rows.filter(by_year | Q(birth_date__lte=compute_latest_birth_date(older_than, span.last)))
     return {pk: "/".join(path.split("/", 3)[:3]).rstrip("/") + "/" for pk, path in rows.values_list("pk", "place_path")}
 
 
-def residents(span: Span, among: Iterable[int | None] = (), *, older_than: int = 0) -> Counter[Case]:
+def count_residents_by_compound(
+    span: MonthRange, among: Iterable[int | None] = (), *, older_than: int = 0
+) -> Counter[Observation]:
     """Count the residents at the end of a period by compound, and by whether they are in `among`."""
-    homes = span.memoize(f"residents {older_than}", lambda: _living(span, older_than))
+    homes = span.memoize(f"residents {older_than}", lambda: _map_residents_to_compounds(span, older_than))
     good = Counter(homes[pk] for pk in set(among) if pk and pk in homes)
     parts = ((1, good), (0, Counter(homes.values()) - good))
-    return Counter({Case(path, verdict): n for verdict, some in parts for path, n in some.items()})
+    return Counter({Observation(path, verdict): n for verdict, some in parts for path, n in some.items()})
 
 
-def register_own() -> None:
+def register_participation_indicator() -> None:
     definitions.register(
-        Definition(
+        IndicatorDefinition(
             key="took-part",
             heading="participation",
             title=_("一年里参加过的人"),
@@ -52,9 +54,11 @@ def register_own() -> None:
                 "月底住在这里的每一位算一次，孩子也算。没有留名字的、没有登记的不算；选举时谁投了票，系统不知道。"
                 "借的东西还了不久就不再记着是谁，所以只数得到最近借过的。"
             ),
-            count=lambda span: residents(span, (pk for source in _SOURCES.values() for pk in source(span))),
+            count=lambda span: count_residents_by_compound(
+                span, (pk for source in _SOURCES.values() for pk in source(span))
+            ),
             months=12,
             recounted=False,
-            doors=(Door(_("看最近有什么事"), "calendar", query="place={path}"),),
+            doors=(IndicatorLink(_("看最近有什么事"), "calendar", query="place={path}"),),
         )
     )

@@ -11,18 +11,18 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.actions.moving import close_vacancy
 from mulin.core.people.models import Person, Vacancy
 from mulin.core.workbench import Action, Link, Record, serve_record
 
 
-@page(verb="people.read", post=True)
+@declare_page_access(verb="people.read", post=True)
 def show_vacancy(request: Request, uuid: UUID) -> HttpResponse:
     """Show a vacant post and since when it is vacant, with a link to name the successor."""
     viewer = request.viewer
-    row = gate.get(Vacancy.objects.select_related("departure"), viewer, "read", uuid=uuid)
-    readable = gate.visible(Person.objects.all(), viewer, "read")
+    row = gate.get_visible_or_404(Vacancy.objects.select_related("departure"), viewer, "read", uuid=uuid)
+    readable = gate.filter_visible(Person.objects.all(), viewer, "read")
 
     def close(_form: forms.Form) -> str:
         close_vacancy(vacancy=row, by=viewer, now=timezone.now())

@@ -16,11 +16,11 @@ from mulin.core.gate import Viewer
 from mulin.core.places import address, geometry, queries, walking
 from mulin.core.places.door_names import derive_door_name
 from mulin.core.places.models import LEVEL, Kind, Place
-from mulin.core.places.normal import joined_name, name_key, tidy
-from mulin.core.places.permission import need_at
-from mulin.core.places.version import fingerprint
+from mulin.core.places.normal import build_name_key, clean_typed_name, collapse_whitespace
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.version import compute_row_fingerprint
 from mulin.core.refusals import Changed, Refusal
-from mulin.core.typed import plain
+from mulin.core.typed import normalize_input
 
 NUMBERING_CODE = re.compile(r"[A-Z]{2,8}")  # streets and communities: their code begins register numbers
 CODE = re.compile(r"[0-9A-Z]+(?:-[0-9A-Z]+)*")
@@ -29,22 +29,22 @@ LONGEST_NAME, LONGEST_PATH, LONGEST_CODE = 80, 120, 20
 EDITED = ("name", "name_en", "phone", "lat_e7", "lon_e7", "shape", "estate")
 
 
-def clean_name(name: str, longest: int = LONGEST_NAME) -> str:
+def clean_place_name(name: str, longest: int = LONGEST_NAME) -> str:
     """Normalise a place name for storing, refusing an empty or overlong one."""
-    kept = joined_name(name)
-    if not name_key(kept):
+    kept = clean_typed_name(name)
+    if not build_name_key(kept):
         raise Refusal(_("请写名字。"))
     if len(kept) > longest:
         raise Refusal(_("名字最多 %(most)s 个字，现在有 %(now)s 个。") % {"most": longest, "now": len(kept)})
     return kept
 
 
-def clean_code(kind: str, code: str) -> str:
+def clean_place_code(kind: str, code: str) -> str:
     """Normalise and validate a place's code: 45幢 becomes 45, and 3单元201室 becomes 3-201."""
-    kept = plain(code).upper()
+    kept = normalize_input(code).upper()
     if kind in {Kind.BUILDING, Kind.DOOR}:
         parts = _CALLED.sub("", kept.replace("单元", "-")).split("-")
-        kept = "-".join(map(address.number, parts)) if all(parts) else kept
+        kept = "-".join(map(address.normalize_address_number, parts)) if all(parts) else kept
     if kind in {Kind.STREET, *queries.COMMUNITIES}:
         if not NUMBERING_CODE.fullmatch(kept):
             raise Refusal(_("街道和社区的代号是 2 到 8 个大写字母，比如 GH，写在编号最前面。"))
@@ -53,7 +53,7 @@ def clean_code(kind: str, code: str) -> str:
     return kept
 
 
-def check_level(above: str | None, kind: str) -> None:
+def validate_place_level(above: str | None, kind: str) -> None:
     """Refuse a kind of place that cannot stand under a parent of the kind `above` (None: no parent)."""
     if kind not in Kind.values:
         raise Refusal(_("没有这一类地方。"))
@@ -71,7 +71,7 @@ def check_level(above: str | None, kind: str) -> None:
         raise Refusal(_("街道下面先有社区或村。"))
 
 
-def check_point(lat_e7: int | None, lon_e7: int | None) -> None:
+def validate_coordinates(lat_e7: int | None, lon_e7: int | None) -> None:
     """Refuse coordinates that are out of range, or of which only one is given."""
     if (lat_e7 is None) != (lon_e7 is None):
         raise Refusal(_("经度和纬度要一起写。"))
@@ -96,12 +96,12 @@ def add_place(
     shape: str = "",
 ) -> Place:
     """Add a place under a parent; as reference data, it gets no register entry."""
-    check_level(parent.kind if parent else None, kind)
-    need_at(by, "places.edit", parent.path if parent else "")
-    return _create(parent, kind, code, name, name_en=name_en, phone=phone, point=(lat_e7, lon_e7), shape=shape)
+    validate_place_level(parent.kind if parent else None, kind)
+    require_permission_at(by, "places.edit", parent.path if parent else "")
+    return _create_place(parent, kind, code, name, name_en=name_en, phone=phone, point=(lat_e7, lon_e7), shape=shape)
 
 
-def _create(
+def _create_place(
     parent: Place | None,
     kind: str,
     code: str,
@@ -112,10 +112,10 @@ def _create(
     point: tuple[int | None, int | None] = (None, None),
     shape: str = "",
 ) -> Place:
-    kept, short = clean_name(name), clean_code(kind, code)
+    kept, short = clean_place_name(name), clean_place_code(kind, code)
     if parent and kind == Kind.DOOR:
         kept = derive_door_name(kept, short, parent.name, parent.code)
-    check_point(*point)
+    validate_coordinates(*point)
     path = f"{parent.path if parent else ''}{short}/"
     if len(path) > LONGEST_PATH:
         raise Refusal(_("这个地方的层级太深了。"))
@@ -128,67 +128,69 @@ def _create(
                 raise Refusal(_("代号 %(code)s 已经有别的社区在用。") % {"code": short})
             queries.NAMES.changed()
             if point[0] is not None:
-                walking.changed()
+                walking.invalidate_walking_map()
             return Place.objects.create(
                 parent=parent,
                 kind=kind,
                 code=short,
                 path=path,
                 name=kept,
-                name_key=name_key(kept, LONGEST_NAME),
-                name_en=tidy(name_en)[:120],
-                phone=tidy(phone)[:40],
+                name_key=build_name_key(kept, LONGEST_NAME),
+                name_en=collapse_whitespace(name_en)[:120],
+                phone=collapse_whitespace(phone)[:40],
                 lat_e7=point[0],
                 lon_e7=point[1],
-                shape=geometry.clean_shape(shape),
+                shape=geometry.clean_geojson_outline(shape),
             )
     except IntegrityError as raced:  # somebody made it in this very moment
         raise taken from raced
 
 
-def door(*, community: Place, text: str, by: Viewer, now: datetime) -> Place:  # noqa: ARG001
+def get_or_create_door(*, community: Place, text: str, by: Viewer, now: datetime) -> Place:  # noqa: ARG001
     """Return the door of a typed address, creating it if its building is known; a bare building is returned as is.
 
     Anybody who registers residents may do this. Writes no register entry (reference data, no thread).
     """
-    need_at(by, "people.edit", community.path)
-    building, written = queries.read_address(community.path, text)
+    require_permission_at(by, "people.edit", community.path)
+    building, written = queries.resolve_address(community.path, text)
     if not written.door:
         return building
     with transaction.atomic():
         Place.objects.select_for_update(no_key=True).get(pk=building.pk)  # two counters, one new door
-        found = queries.doors(building, written)
+        found = queries.find_matching_doors(building, written)
         if len(found) > 1:
             raise Refusal(_("%(house)s有几个 %(door)s，请写明单元。") % {"house": building.name, "door": written.door})
         if found:
             return found[0]
-        return _create(building, Kind.DOOR, written.code, door_name(building.name, written.unit, written.door))
+        return _create_place(
+            building, Kind.DOOR, written.code, format_door_name(building.name, written.unit, written.door)
+        )
 
 
-def door_name(building: str, unit: str, number: str) -> str:
+def format_door_name(building: str, unit: str, number: str) -> str:
     """Return a door's name within its community: `3幢201`, `3幢2单元201`, `6组1号`.
 
-    >>> door_name("3幢", "2", "201"), door_name("6组", "", "1")
+    >>> format_door_name("3幢", "2", "201"), format_door_name("6组", "", "1")
     ('3幢2单元201', '6组1号')
     """
-    if not address.has_entrances(building):
+    if not address.has_numbered_entrances(building):
         return f"{building}{f'{unit}-' if unit else ''}{number}号"
     return f"{building}{f'{unit}单元' if unit else ''}{number}"
 
 
-def place_version(place: Place) -> str:
+def compute_place_version(place: Place) -> str:
     """Return a hash of a place's editable fields, for detecting concurrent edits."""
-    return fingerprint(place, *EDITED)
+    return compute_row_fingerprint(place, *EDITED)
 
 
-def _held(place: Place, based_on: str) -> Place:
+def _lock_place_for_edit(place: Place, based_on: str) -> Place:
     held = Place.objects.select_for_update(no_key=True).get(pk=place.pk)
-    if based_on and place_version(held) != based_on:
+    if based_on and compute_place_version(held) != based_on:
         raise Changed(_("您打开以后，有人改过这个地方。您写的还在，请对照新的内容再保存一次。"))
     return held
 
 
-def rename(
+def rename_place(
     *,
     place: Place,
     name: str,
@@ -203,25 +205,25 @@ def rename(
 
     The code stays, because register numbers begin with it. A building's doors are renamed with it.
     """
-    need_at(by, "places.edit", place.path)
-    kept = clean_name(name)
+    require_permission_at(by, "places.edit", place.path)
+    kept = clean_place_name(name)
     with transaction.atomic():
-        held = _held(place, based_on)
+        held = _lock_place_for_edit(place, based_on)
         if held.kind == Kind.DOOR and held.parent:
             kept = derive_door_name(kept, held.code, held.parent.name, held.parent.code)
         elif held.kind == Kind.BUILDING and kept != held.name:
             _rename_doors(held, kept)
-        held.name, held.name_key = kept, name_key(kept, LONGEST_NAME)
+        held.name, held.name_key = kept, build_name_key(kept, LONGEST_NAME)
         if name_en is not None:
-            held.name_en = tidy(name_en)[:120]
+            held.name_en = collapse_whitespace(name_en)[:120]
         if phone is not None:
-            held.phone = tidy(phone)[:40]
+            held.phone = collapse_whitespace(phone)[:40]
         if estate is not None and held.kind == Kind.COMPOUND:
             held.estate = estate
         held.save(update_fields=["name", "name_key", "name_en", "phone", "estate"])
         queries.NAMES.changed()
         if held.kind in (Kind.STREET, *queries.COMMUNITIES):
-            transaction.on_commit(queries.clear_cached_homes)
+            transaction.on_commit(queries.clear_community_cache)
     return held
 
 
@@ -229,11 +231,11 @@ def _rename_doors(building: Place, name: str) -> None:
     doors = list(building.children.filter(kind=Kind.DOOR))
     for row in doors:
         row.name = derive_door_name(row.name, row.code, name, building.code, former=building.name)
-        row.name_key = name_key(row.name, LONGEST_NAME)
+        row.name_key = build_name_key(row.name, LONGEST_NAME)
     Place.objects.bulk_update(doors, ["name", "name_key"], batch_size=200)
 
 
-def place_on_map(
+def set_place_location(
     *,
     place: Place,
     lat_e7: int | None,
@@ -244,13 +246,13 @@ def place_on_map(
     based_on: str = "",
 ) -> Place:
     """Set or clear a place's coordinates and outline, without a register entry."""
-    need_at(by, "places.edit", place.path)
-    check_point(lat_e7, lon_e7)
-    outline = geometry.clean_shape(shape)
+    require_permission_at(by, "places.edit", place.path)
+    validate_coordinates(lat_e7, lon_e7)
+    outline = geometry.clean_geojson_outline(shape)
     with transaction.atomic():
-        held = _held(place, based_on)
+        held = _lock_place_for_edit(place, based_on)
         if (held.lat_e7, held.lon_e7) != (lat_e7, lon_e7):
-            walking.changed()
+            walking.invalidate_walking_map()
         held.lat_e7, held.lon_e7, held.shape = lat_e7, lon_e7, outline
         held.save(update_fields=["lat_e7", "lon_e7", "shape"])
     return held

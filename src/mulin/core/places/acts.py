@@ -9,15 +9,15 @@ from typing import Any
 
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
-from mulin.core.records.writing import Writer, writing
+from mulin.core.records.writing import RegisterWriter, write_to_register
 
 
-class Acts:
+class PlaceEntryWriter:
     """The writer of one transaction's register entries about a place."""
 
-    def __init__(self, writer: Writer, thread: Thread) -> None:
+    def __init__(self, writer: RegisterWriter, thread: Thread) -> None:
         self.writer, self.thread = writer, thread
 
     def add_entry(self, verb: str, **facts: Any) -> None:
@@ -27,9 +27,11 @@ class Acts:
 
 
 @contextmanager
-def acts_of(path: str, *, kind: str, title: str, by: Viewer, now: datetime, public: bool = False) -> Iterator[Acts]:
+def write_place_entries(
+    path: str, *, kind: str, title: str, by: Viewer, now: datetime, public: bool = False
+) -> Iterator[PlaceEntryWriter]:
     """Open a transaction for entries about the place at a path; such transactions run one at a time per place."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         # The place's row is the lock, because the thread may not exist yet.
         place = Place.objects.select_for_update(no_key=True).get(path=path)
         thread = Thread.objects.filter(kind=kind, place_path=path).order_by("pk").first()
@@ -39,8 +41,8 @@ def acts_of(path: str, *, kind: str, title: str, by: Viewer, now: datetime, publ
                 place_code=place.code,
                 place_path=path,
                 state="open",
-                year=local_day(now).year,
+                year=to_local_date(now).year,
                 title=title,
                 public=public,
             )
-        yield Acts(writer, thread)
+        yield PlaceEntryWriter(writer, thread)

@@ -9,8 +9,8 @@ from functools import lru_cache
 
 from django.utils.translation import gettext as _
 
-from mulin.core.places.normal import name_key
-from mulin.core.typed import arabic, plain
+from mulin.core.places.normal import build_name_key
+from mulin.core.typed import convert_chinese_numerals, normalize_input
 
 LONGEST = 120  # characters of a written door, the names of community and compound before it
 _SPOKEN = "零〇幺一二三四五六七八九十百两"
@@ -69,48 +69,55 @@ class Address:
         return Address(building, self.door or self.building, self.building if self.door else "")
 
 
-def number(text: str) -> str:
+def normalize_address_number(text: str) -> str:
     """Return a spoken or written address number in Arabic digits, without leading zeros.
 
-    >>> [number(text) for text in ("十二", "二〇一", "一百零三", "0201", "3a")]
+    >>> [normalize_address_number(text) for text in ("十二", "二〇一", "一百零三", "0201", "3a")]
     ['12', '201', '103', '201', '3A']
     """
-    return arabic(text.replace("幺", "一")).lstrip("0").upper() or "0"
+    return convert_chinese_numerals(text.replace("幺", "一")).lstrip("0").upper() or "0"
 
 
 @lru_cache(maxsize=4096)  # a roll repeats each door for everybody behind it, and in every compound
-def parse(text: str) -> Address | None:
+def parse_address(text: str) -> Address | None:
     """Parse a written address into building, entrance and door, or return None if it is no address.
 
-    >>> parse("3栋2单元201室")
+    >>> parse_address("3栋2单元201室")
     Address(building='3', door='201', unit='2', compound='')
-    >>> parse("六组1号")
+    >>> parse_address("六组1号")
     Address(building='6', door='1', unit='', compound='')
-    >>> parse("桂花苑 １２ 号楼")
+    >>> parse_address("桂花苑 １２ 号楼")
     Address(building='12', door='', unit='', compound='桂花苑')
-    >>> parse("Guihua Estate, Building 3-201")
+    >>> parse_address("Guihua Estate, Building 3-201")
     Address(building='3', door='201', unit='', compound='guihuaestate')
-    >>> parse("随便写的") is None
+    >>> parse_address("随便写的") is None
     True
     """
     if len(text) > LONGEST:
         return None
-    written = _ENTRANCE_ALONE.sub("", _without_floor(_spelled(text)))
+    written = _ENTRANCE_ALONE.sub("", _strip_floor(_normalize_address_text(text)))
     found = _DOOR.fullmatch(written) or _WHOLE.fullmatch(written)
     if found is None or _NO_COMPOUND.search(found["compound"]):
         return None
     parts = {name: part or "" for name, part in found.groupdict().items()}
-    if _leaves_a_number_over(written, parts):
+    if _is_door_mistaken_for_building(written, parts):
         return None
     building, unit, door = (parts.get(name, "") for name in ("building", "unit", "door"))
-    if not all(number(part).isascii() and not _ROUGHLY.fullmatch(part) for part in (building, unit, door)):
+    if not all(
+        normalize_address_number(part).isascii() and not _ROUGHLY.fullmatch(part) for part in (building, unit, door)
+    ):
         return None
-    read = Address(number(building), door and number(door), unit and number(unit), parts["compound"].removesuffix("第"))
+    read = Address(
+        normalize_address_number(building),
+        door and normalize_address_number(door),
+        unit and normalize_address_number(unit),
+        parts["compound"].removesuffix("第"),
+    )
     printed = "building" in text.lower()  # the English pages join whatever numbers are registered with dashes
-    return _with_unit(read, parts["mark"], parts["what"]) if unit and not printed else read
+    return _resolve_middle_number(read, parts["mark"], parts["what"]) if unit and not printed else read
 
 
-def _leaves_a_number_over(written: str, parts: dict[str, str]) -> bool:
+def _is_door_mistaken_for_building(written: str, parts: dict[str, str]) -> bool:
     """Return whether the supposed building number is really a door, as in 1号、2号, 3组12号-1 and 3弄5号."""
     if parts["what"] not in {"", "号"}:
         return False
@@ -120,30 +127,30 @@ def _leaves_a_number_over(written: str, parts: dict[str, str]) -> bool:
     return bool(parts["what"]) and (two_doors or parts["compound"].endswith(_IN_VILLAGE))
 
 
-def _spelled(text: str) -> str:
+def _normalize_address_text(text: str) -> str:
     """Normalise an address for the grammar; return "" if it lists several numbers."""
-    written = plain(text)
+    written = normalize_input(text)
     if _TWO_NUMBERS.search(written):
         return ""
-    written = name_key(_BESIDE.sub("", _LOOSE.sub("~", written)))
+    written = build_name_key(_BESIDE.sub("", _LOOSE.sub("~", written)))
     for words, sign in _WORDS:
         written = words.sub(sign, written)
     return written
 
 
-def _without_floor(written: str) -> str:
+def _strip_floor(written: str) -> str:
     """Remove a floor that the door number repeats; return "" if the floor contradicts it."""
     floor = _FLOOR.search(written)
     if floor is None:
         return written
-    if floor["door"] and number(floor["door"])[:-2] != number(floor["floor"]):
+    if floor["door"] and normalize_address_number(floor["door"])[:-2] != normalize_address_number(floor["floor"]):
         return ""  # 3幢2楼1号 is 201 in some houses, and 1 in others
-    if floor["dash"] and number(floor["floor"]) == "1":
+    if floor["dash"] and normalize_address_number(floor["floor"]) == "1":
         return ""  # -1层 is the basement
     return written[: floor.start()] + (floor["door"] or "") + written[floor.end() :]
 
 
-def _with_unit(read: Address, mark: str, what: str) -> Address | None:
+def _resolve_middle_number(read: Address, mark: str, what: str) -> Address | None:
     """Interpret an unlabelled number between building and door; return None if it may mean two doors."""
     if mark not in {"-", "~"}:
         return read
@@ -153,12 +160,12 @@ def _with_unit(read: Address, mark: str, what: str) -> Address | None:
     return None if two_doors else read
 
 
-def has_entrances(building: str) -> bool:
+def has_numbered_entrances(building: str) -> bool:
     """Return whether 2-1 in a building of this name means entrance 2, door 1; in a village it is a house."""
     return not building.endswith(("组", "队", "路", "街", "巷", "弄", "大道", "胡同", "村", "庄"))
 
 
-def is_same_kind(text: str, building: str) -> bool:
+def matches_building_type(text: str, building: str) -> bool:
     """Return whether a written address may mean the named building: 3组 is not 3幢, and 3-12 is either."""
     says_group = re.search(rf"[\d{_SPOKEN}](?:村民)?小?[组队]", text) is not None
     says_block = re.search(rf"[\d{_SPOKEN}](?:[幢栋棟]|号楼|单元)|\d-\d+-\d{{3}}", text) is not None
@@ -167,27 +174,27 @@ def is_same_kind(text: str, building: str) -> bool:
     return not building.endswith(("幢", "栋", "号楼") if says_group else ("组", "队"))
 
 
-def is_plain(text: str, *, dictated: bool = False) -> bool:
+def is_address_parsed_literally(text: str, *, dictated: bool = False) -> bool:
     """Return whether an address parses to exactly the typed numbers, so that it needs no confirmation.
 
     With `dictated`, numbers said digit by digit and a floor that the number repeats are plain too.
 
-    >>> [is_plain(text) for text in ("3栋2单元201室", "六组1号", "三幢二零一", "3幢2单元")]
+    >>> [is_address_parsed_literally(text) for text in ("3栋2单元201室", "六组1号", "三幢二零一", "3幢2单元")]
     [True, True, False, False]
-    >>> [is_plain(text, dictated=True) for text in ("三幢二零一", "3幢2楼201", "三幢二百一", "3幢2单元")]
+    >>> [is_address_parsed_literally(text, dictated=True) for text in ("三幢二零一", "3幢2楼201", "三幢二百一", "3幢2单元")]
     [True, True, False, False]
     """
-    read = parse(text)
+    read = parse_address(text)
     if read is None or read.compound.endswith("楼"):  # 敬老楼202 is a door, but only the places know that
         return True
-    written = _spelled(text).removeprefix(read.compound)
+    written = _normalize_address_text(text).removeprefix(read.compound)
     if dictated and read.door and "百" not in written:
         return True
     typed = re.findall(r"\d+|[一二三四五六七八九十]+(?=[组队社幢栋单]|号楼)", written)
-    return list(map(number, typed)) == re.findall(r"\d+", f"{read.building}-{read.code}")
+    return list(map(normalize_address_number, typed)) == re.findall(r"\d+", f"{read.building}-{read.code}")
 
 
-def said(read: Address) -> str:
+def describe_address(read: Address) -> str:
     """Describe the parts of a parsed address in words, for the user to confirm."""
     parts = (
         read.compound,
@@ -198,20 +205,20 @@ def said(read: Address) -> str:
     return " ".join(part for part in parts if part)
 
 
-def joined(*columns: str) -> str:
+def join_address_columns(*columns: str) -> str:
     """Join an address given in separate columns: building or group, entrance, and door number.
 
-    >>> joined("3", "5"), parse(joined("三组", "", "5号"))
+    >>> join_address_columns("3", "5"), parse_address(join_address_columns("三组", "", "5号"))
     ('3-5', Address(building='3', door='5', unit='', compound=''))
     """
-    return "-".join(part for part in map(plain, columns) if part)
+    return "-".join(part for part in map(normalize_input, columns) if part)
 
 
-def lies_in(written: str, names: Iterable[str]) -> bool:
+def matches_ancestor_names(written: str, names: Iterable[str]) -> bool:
     """Return whether the text before a building number names the places above it, given as normalised names.
 
     >>> above = ["桂花北院", "桂花新村社区"]
-    >>> [lies_in(written, above) for written in ("桂花新村", "桂花北院小区", "桂花新村社区桂花南院")]
+    >>> [matches_ancestor_names(written, above) for written in ("桂花新村", "桂花北院小区", "桂花新村社区桂花南院")]
     [True, True, False]
     """
     known = sorted({short for name in names if name for short in (name, _ANY_PLACE.sub("", name)) if short}, key=len)
@@ -222,25 +229,25 @@ def lies_in(written: str, names: Iterable[str]) -> bool:
     return not _ANY_PLACE.sub("", rest) or any(rest in name for name in known)
 
 
-def leading(text: str) -> str:
+def extract_leading_address(text: str) -> str:
     """Return the address with which a note begins, as written or dictated, or "" if there is none.
 
-    >>> leading("3-201 王奶奶 水管漏"), leading("三幢二零一室，水管漏"), leading("3-201王奶奶水管漏")
+    >>> extract_leading_address("3-201 王奶奶 水管漏"), extract_leading_address("三幢二零一室，水管漏"), extract_leading_address("3-201王奶奶水管漏")
     ('3-201', '三幢二零一室', '3-201')
-    >>> leading("三楼的灯不亮"), leading("")
+    >>> extract_leading_address("三楼的灯不亮"), extract_leading_address("")
     ('', '')
     """
     note = text.lstrip()[:LONGEST]
     first = re.split(r"[\s,，、。;；:：]", note, maxsplit=1)[0][:30]
     ends = (end for end in range(len(first), 2, -1) if not re.match(r"\d|[-/、]\d+[号室]", note[end:]))  # 3组1、2号
     openings = (first[:end] for end in ends if "." not in first[:end])  # 3.5米 is no door
-    return next((one for one in openings if (found := parse(one)) and found.door), "")
+    return next((one for one in openings if (found := parse_address(one)) and found.door), "")
 
 
-def english(name: str) -> str:
+def translate_address_name(name: str) -> str:
     """Return the English form of a building's or door's name, leaving other names unchanged.
 
-    >>> english("3幢"), english("3幢2单元201"), english("6组1号"), english("门卫室")
+    >>> translate_address_name("3幢"), translate_address_name("3幢2单元201"), translate_address_name("6组1号"), translate_address_name("门卫室")
     ('Building 3', 'Building 3-2-201', 'Group 6-1', '门卫室')
     """
     found = _REGISTERED.fullmatch(name)

@@ -15,5 +15,5 @@ class PlacesConfig(AppConfig):
         """Register the access policies, and seed the default everyday needs after migrations."""
         from mulin.core.places import needs, policies  # noqa: PLC0415
 
-        policies.register()
-        post_migrate.connect(needs.provide, sender=self)
+        policies.register_policies()
+        post_migrate.connect(needs.seed_default_needs, sender=self)

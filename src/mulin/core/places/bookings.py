@@ -1,7 +1,7 @@
 """Room bookings across all apps, so that no room is double-booked.
 
 A room is a `Facility`. An app that books rooms registers its bookings in `AppConfig.ready`, and calls
-`need_free` in the transaction that adds one.
+`require_rooms_free` in the transaction that adds one.
 """
 
 from __future__ import annotations
@@ -14,10 +14,10 @@ from datetime import date, datetime
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.places.models import Facility
-from mulin.core.places.normal import name_key
-from mulin.core.records.days import ZONE, local_day
+from mulin.core.places.normal import build_name_key
+from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import Refusal
 from mulin.core.registry import Registry
 
@@ -44,30 +44,34 @@ class Booking:
         return self.room == other.room and other.starts < self.ends and self.starts < other.ends
 
 
-Source = Callable[[Collection[int], datetime, datetime], Iterable[Booking]]
-_SOURCES: Registry[str, Source] = Registry()
+BookingSource = Callable[[Collection[int], datetime, datetime], Iterable[Booking]]
+_SOURCES: Registry[str, BookingSource] = Registry()
 
 
-def register(name: str, source: Source) -> None:
+def register(name: str, source: BookingSource) -> None:
     """Register an app's function that returns its bookings of given rooms within a period."""
     _SOURCES.add(name, source)
 
 
-def rooms(day: date) -> QuerySet[Facility]:
+def list_bookable_rooms(day: date) -> QuerySet[Facility]:
     """Return the facilities in which people can gather on a day."""
     there = Facility.objects.filter(Q(ends_on=None) | Q(ends_on__gte=day), need__in=ROOMS, starts_on__lte=day)
     return there.order_by("place_path", "name", "pk")
 
 
-def named(text: str, path: str, day: date) -> Facility | None:
+def find_room_by_name(text: str, path: str, day: date) -> Facility | None:
     """Return the room with a typed name, preferring one at the given place; None if unknown or ambiguous."""
-    key = name_key(text)
-    found = [room for room in rooms(day) if key and key in (name_key(room.name), name_key(room.name_en))]
+    key = build_name_key(text)
+    found = [
+        room
+        for room in list_bookable_rooms(day)
+        if key and key in (build_name_key(room.name), build_name_key(room.name_en))
+    ]
     found = [room for room in found if room.place_path.startswith(path)] or found
     return min(found, key=lambda room: room.pk) if len({room.place_path for room in found}) == 1 else None
 
 
-def taken(keys: Collection[int], first: datetime, last: datetime) -> dict[int, list[Booking]]:
+def group_bookings_by_room(keys: Collection[int], first: datetime, last: datetime) -> dict[int, list[Booking]]:
     """Return the bookings of each of the rooms between two moments, in order of time."""
     found: dict[int, list[Booking]] = defaultdict(list)
     every = [booking for source in _SOURCES.values() for booking in source(keys, first, last)]
@@ -76,7 +80,7 @@ def taken(keys: Collection[int], first: datetime, last: datetime) -> dict[int, l
     return found
 
 
-def clashes(wanted: Sequence[Booking], *, instead_of: str = "") -> dict[Booking, Booking]:
+def find_booking_conflicts(wanted: Sequence[Booking], *, instead_of: str = "") -> dict[Booking, Booking]:
     """Return each wanted booking that conflicts, with the booking in its way; call it in the booking transaction.
 
     `instead_of` identifies an earlier booking that is being moved to another time.
@@ -86,7 +90,7 @@ def clashes(wanted: Sequence[Booking], *, instead_of: str = "") -> dict[Booking,
     keys = sorted({one.room for one in wanted})
     # two who want one room in the same second wait for each other here
     list(Facility.objects.select_for_update(no_key=True).filter(pk__in=keys).order_by("pk").values_list("pk"))
-    there = taken(keys, min(one.starts for one in wanted), max(one.ends for one in wanted))
+    there = group_bookings_by_room(keys, min(one.starts for one in wanted), max(one.ends for one in wanted))
     others = [one for each in there.values() for one in each if not instead_of or one.what != instead_of]
     found = {}
     for one in wanted:
@@ -98,24 +102,25 @@ def clashes(wanted: Sequence[Booking], *, instead_of: str = "") -> dict[Booking,
     return found
 
 
-def need_free(wanted: Sequence[Booking], *, instead_of: str = "", seats: int = 0) -> None:
+def require_rooms_free(wanted: Sequence[Booking], *, instead_of: str = "", seats: int = 0) -> None:
     """Refuse if a wanted booking conflicts, saying what has the room and which other rooms are free."""
-    for one, other in clashes(wanted, instead_of=instead_of).items():
+    for one, other in find_booking_conflicts(wanted, instead_of=instead_of).items():
         room = Facility.objects.get(pk=one.room)
-        instead = free(one.starts, one.ends, near=room, seats=seats)[:MOST_OFFERED]
+        instead = list_free_rooms(one.starts, one.ends, near=room, seats=seats)[:MOST_OFFERED]
         advice = _("请换个时间或者地方。")
         if instead:
             advice = _("这个时候还空着的：%(rooms)s。") % {"rooms": _("、").join(each.title for each in instead)}
         raise Refusal(
-            _("%(room)s %(taken)s。%(advice)s") % {"room": room.title, "taken": said(other), "advice": advice}
+            _("%(room)s %(taken)s。%(advice)s")
+            % {"room": room.title, "taken": describe_booking(other), "advice": advice}
         )
 
 
-def free(starts: datetime, ends: datetime, *, near: Facility, seats: int = 0) -> list[Facility]:
+def list_free_rooms(starts: datetime, ends: datetime, *, near: Facility, seats: int = 0) -> list[Facility]:
     """Return the other activity rooms that are free then and not known to be too small, nearest first."""
-    others = rooms(local_day(starts)).filter(Q(capacity=None) | Q(capacity__gte=seats), need=OFFERED)
+    others = list_bookable_rooms(to_local_date(starts)).filter(Q(capacity=None) | Q(capacity__gte=seats), need=OFFERED)
     found = list(others.exclude(pk=near.pk))
-    there = taken([room.pk for room in found], starts, ends)
+    there = group_bookings_by_room([room.pk for room in found], starts, ends)
     return sorted((room for room in found if not there[room.pk]), key=lambda room: _rank_by_distance(room, near))
 
 
@@ -126,12 +131,12 @@ def _rank_by_distance(room: Facility, near: Facility) -> tuple[int, int]:
     return 1, room.place_path != near.place_path
 
 
-def said(booking: Booking) -> str:
+def describe_booking(booking: Booking) -> str:
     """Describe when a room is booked and for what, as part of a sentence."""
     starts, ends = booking.starts.astimezone(ZONE), booking.ends.astimezone(ZONE)
-    until = f"{ends:%H:%M}" if ends.date() == starts.date() else f"{short_day(ends.date())} {ends:%H:%M}"
+    until = f"{ends:%H:%M}" if ends.date() == starts.date() else f"{format_short_date(ends.date())} {ends:%H:%M}"
     return _("%(day)s %(starts)s 到 %(ends)s 已经有安排：%(who)s") % {
-        "day": short_day(starts.date()),
+        "day": format_short_date(starts.date()),
         "starts": f"{starts:%H:%M}",
         "ends": until,
         "who": booking.who or _("别的活动"),

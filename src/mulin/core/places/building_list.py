@@ -15,12 +15,12 @@ from django.utils.translation import gettext_lazy, ngettext, pgettext
 from mulin.core import gate
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places import address, queries
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.list_filters import build_compound_filters
 from mulin.core.places.models import Kind, Place
-from mulin.core.workbench import Cell, Column, Export, Link, Listing, ListView, SearchFilter, serve_list
+from mulin.core.workbench import Cell, Column, Export, Link, Listing, ListTab, SearchFilter, serve_list
 
 
 @dataclass(frozen=True)
@@ -33,11 +33,11 @@ class BuildingRow:
     residents: int
 
 
-def list_place_views(viewer: Viewer) -> list[ListView]:
+def list_place_tabs(viewer: Viewer) -> list[ListTab]:
     """Return the tabs above the lists of places; none for a viewer who may open only one list."""
     views = [
-        ("people.read", ListView(_("楼栋"), reverse("places:buildings"))),
-        ("places.edit", ListView(_("社区、小区和村"), reverse("places:list"))),
+        ("people.read", ListTab(_("楼栋"), reverse("places:buildings"))),
+        ("places.edit", ListTab(_("社区、小区和村"), reverse("places:list"))),
     ]
     return [view for _verb, view in views] if all(viewer.can_somewhere(verb) for verb, _view in views) else []
 
@@ -56,24 +56,24 @@ def _count_residents(buildings: list[Place]) -> list[BuildingRow]:
     return [BuildingRow(one, doors[one.pk], occupied[one.pk], residents[one.pk]) for one in buildings]
 
 
-def _build_count(words: str, n: int) -> Cell:
+def _build_count_cell(words: str, n: int) -> Cell:
     """Return a cell whose number says what it counts, because a phone shows rows without headings."""
     return Cell(words % {"n": n}, value=n)
 
 
-def _search(rows: QuerySet[Place], text: str, viewer: Viewer) -> QuerySet[Place]:
+def _search_buildings(rows: QuerySet[Place], text: str, viewer: Viewer) -> QuerySet[Place]:
     """Filter buildings by text: an address finds its building, a compound or community all of its buildings."""
-    if (written := address.parse(text)) and (houses := queries.buildings("", written)):
+    if (written := address.parse_address(text)) and (houses := queries.find_matching_buildings("", written)):
         return rows.filter(pk__in=[house.pk for house in houses])
-    named = queries.search(text, viewer=viewer).exclude(kind=Kind.DOOR).values("pk")
+    named = queries.search_places(text, viewer=viewer).exclude(kind=Kind.DOOR).values("pk")
     return rows.filter(Q(pk__in=named) | Q(parent__in=named) | Q(parent__parent__in=named))
 
 
-@page(verb="people.read")
+@declare_page_access(verb="people.read")
 def list_buildings(request: Request) -> HttpResponse:
     """List the buildings by compound and in numerical order."""
     viewer = request.viewer
-    rows = gate.visible(
+    rows = gate.filter_visible(
         Place.objects.filter(viewer.build_scope_filter("people.read", "path"), kind=Kind.BUILDING), viewer, "list"
     )
     grids = GridListing(request, "people.read", "path")
@@ -82,9 +82,11 @@ def list_buildings(request: Request) -> HttpResponse:
         rows=rows.select_related("parent")
         .defer("shape", "parent__shape")
         .order_by("parent__path", Length("code"), "code"),
-        views=list_place_views(viewer),
+        views=list_place_tabs(viewer),
         filters=[
-            SearchFilter(_("楼号、组号或小区"), apply=lambda found, text: _search(found, text, viewer), storable=True),
+            SearchFilter(
+                _("楼号、组号或小区"), apply=lambda found, text: _search_buildings(found, text, viewer), storable=True
+            ),
             *build_compound_filters(viewer, "people.read", "path"),
             grids.build_filter(),
         ],
@@ -98,17 +100,17 @@ def list_buildings(request: Request) -> HttpResponse:
             grids.build_column(lambda row: row.place.path),
             Column(
                 gettext_lazy("已登记门牌"),
-                lambda row: _build_count(ngettext("门牌 %(n)s 个", "门牌 %(n)s 个", row.doors), row.doors),
+                lambda row: _build_count_cell(ngettext("门牌 %(n)s 个", "门牌 %(n)s 个", row.doors), row.doors),
                 numeric=True,
             ),
             Column(
                 gettext_lazy("有人登记"),
-                lambda row: _build_count(ngettext("住户 %(n)s 户", "住户 %(n)s 户", row.occupied), row.occupied),
+                lambda row: _build_count_cell(ngettext("住户 %(n)s 户", "住户 %(n)s 户", row.occupied), row.occupied),
                 numeric=True,
             ),
             Column(
                 gettext_lazy("人数"),
-                lambda row: _build_count(ngettext("居民 %(n)s 人", "居民 %(n)s 人", row.residents), row.residents),
+                lambda row: _build_count_cell(ngettext("居民 %(n)s 人", "居民 %(n)s 人", row.residents), row.residents),
                 numeric=True,
             ),
         ],

@@ -10,7 +10,7 @@ from django.db.models import QuerySet
 from mulin.core.places.models import Place
 
 
-class WithPlaces(forms.Form):
+class PlaceChoicesMixin(forms.Form):
     """A form mixin that limits the field `place` to the queryset `places`."""
 
     def __init__(self, *args: Any, places: QuerySet[Place], **kwargs: Any) -> None:
@@ -18,7 +18,7 @@ class WithPlaces(forms.Form):
         self.fields["place"].queryset = places  # type: ignore[attr-defined]
 
 
-class WithCommunities(forms.Form):
+class CommunityChoicesMixin(forms.Form):
     """A form mixin that limits the field `community` to the queryset `communities`."""
 
     def __init__(self, *args: Any, communities: QuerySet[Place], **kwargs: Any) -> None:

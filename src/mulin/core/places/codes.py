@@ -16,19 +16,19 @@ _ENDING = re.compile("(?<=..)(?:社区|小区|街道|(?<!新)村)$")
 LONGEST = 4
 
 
-def _find_initial(sign: str) -> str:
+def _find_pinyin_initial(sign: str) -> str:
     if sign.isascii():
         return sign.upper() if sign.isalpha() else ""
     encoded = sign.encode("gb2312", "ignore")
     return _INITIALS[bisect_right(_FIRSTS, encoded) - 1] if _FIRSTS[0] <= encoded <= _LAST else ""
 
 
-def suggest_code(name: str, taken: Container[str] = ()) -> str:
+def suggest_place_code(name: str, taken: Container[str] = ()) -> str:
     """Suggest an unused place code of two or more capitals, from the pinyin initials of common characters.
 
-    >>> suggest_code("桂花社区"), suggest_code("荷塘村"), suggest_code("观湖社区", {"GH"})
+    >>> suggest_place_code("桂花社区"), suggest_place_code("荷塘村"), suggest_place_code("观湖社区", {"GH"})
     ('GH', 'HT', 'GHA')
     """
-    initials = "".join(map(_find_initial, _ENDING.sub("", name)))[:LONGEST]
+    initials = "".join(map(_find_pinyin_initial, _ENDING.sub("", name)))[:LONGEST]
     endings = ("".join(letters) for length in range(4) for letters in product(ascii_uppercase, repeat=length))
     return next(code for ending in endings if len(code := initials + ending) > 1 and code not in taken)

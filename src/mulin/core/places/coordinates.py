@@ -19,7 +19,7 @@ STEP = 10  # results are kept to 1e-6 degree (0.1 m), so that the same list give
 ROUNDS = 8  # each brings the answer about a thousand times nearer
 
 
-class Coordinates(models.TextChoices):
+class CoordinateSystem(models.TextChoices):
     """The coordinate system of an imported list, named by the map it comes from."""
 
     WGS84 = "wgs84", _("GPS、天地图或 OpenStreetMap")
@@ -27,50 +27,50 @@ class Coordinates(models.TextChoices):
     BD09 = "bd09", _("百度地图")
 
 
-def to_wgs84(lon_e7: int, lat_e7: int, source: str) -> Point:
+def convert_to_wgs84(lon_e7: int, lat_e7: int, source: str) -> Point:
     """Convert a point from the given coordinate system to WGS-84.
 
     Examples
     --------
-    >>> to_wgs84(1201597946, 302717712, Coordinates.GCJ02)
+    >>> convert_to_wgs84(1201597946, 302717712, CoordinateSystem.GCJ02)
     (1201551000, 302741000)
-    >>> to_wgs84(1201551000, 302741000, Coordinates.WGS84)
+    >>> convert_to_wgs84(1201551000, 302741000, CoordinateSystem.WGS84)
     (1201551000, 302741000)
 
     """
     lon, lat = lon_e7 / E7, lat_e7 / E7
-    if source == Coordinates.WGS84 or not _shifted(lon, lat):
+    if source == CoordinateSystem.WGS84 or not _is_within_china(lon, lat):
         return lon_e7, lat_e7
-    if source == Coordinates.BD09:
-        lon, lat = _from_baidu(lon, lat)
+    if source == CoordinateSystem.BD09:
+        lon, lat = _convert_bd09_to_gcj02(lon, lat)
     x, y = lon, lat
     for _round in range(ROUNDS):  # what, shifted, gives the point
-        east, north = _shift(x, y)
+        east, north = _compute_gcj02_offset(x, y)
         x, y = lon - east, lat - north
-    return _kept(x), _kept(y)
+    return _round_to_e7(x), _round_to_e7(y)
 
 
-def _kept(degrees: float) -> int:
+def _round_to_e7(degrees: float) -> int:
     return round(degrees * E7 / STEP) * STEP
 
 
-def _shifted(lon: float, lat: float) -> bool:
+def _is_within_china(lon: float, lat: float) -> bool:
     """Return whether a point lies in the bounding box of China, where maps are shifted."""
     return 72.004 <= lon <= 137.8347 and 0.8293 <= lat <= 55.8271
 
 
-def _waves(x: float, lengths: tuple[tuple[float, float], ...]) -> float:
+def _sum_sine_terms(x: float, lengths: tuple[tuple[float, float], ...]) -> float:
     return sum(height * sin(x * pi * turns) for height, turns in lengths) * 2 / 3
 
 
-def _shift(lon: float, lat: float) -> tuple[float, float]:
+def _compute_gcj02_offset(lon: float, lat: float) -> tuple[float, float]:
     """Return the offset of GCJ-02 from WGS-84 at a point, in degrees east and north."""
     x, y = lon - 105, lat - 35
-    both = _waves(x, ((20, 6), (20, 2))) + 0.1 * x * y
+    both = _sum_sine_terms(x, ((20, 6), (20, 2))) + 0.1 * x * y
     north = -100 + 2 * x + 3 * y + 0.2 * y * y + 0.2 * sqrt(abs(x)) + both
-    north += _waves(y, ((20, 1), (40, 1 / 3), (160, 1 / 12), (320, 1 / 30)))
+    north += _sum_sine_terms(y, ((20, 1), (40, 1 / 3), (160, 1 / 12), (320, 1 / 30)))
     east = 300 + x + 2 * y + 0.1 * x * x + 0.1 * sqrt(abs(x)) + both
-    east += _waves(x, ((20, 1), (40, 1 / 3), (150, 1 / 12), (300, 1 / 30)))
+    east += _sum_sine_terms(x, ((20, 1), (40, 1 / 3), (150, 1 / 12), (300, 1 / 30)))
     turned = lat / 180 * pi
     flat = 1 - ECCENTRICITY * sin(turned) ** 2
     metres_north = AXIS * (1 - ECCENTRICITY) / (flat * sqrt(flat))
@@ -78,7 +78,7 @@ def _shift(lon: float, lat: float) -> tuple[float, float]:
     return east * 180 / pi / metres_east, north * 180 / pi / metres_north
 
 
-def _from_baidu(lon: float, lat: float) -> tuple[float, float]:
+def _convert_bd09_to_gcj02(lon: float, lat: float) -> tuple[float, float]:
     """Convert a point from Baidu's BD-09 to GCJ-02."""
     x, y = lon - 0.0065, lat - 0.006
     far = hypot(x, y) - 0.00002 * sin(y * TURN)

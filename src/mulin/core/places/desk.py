@@ -20,13 +20,13 @@ from django.utils.translation import gettext_lazy, pgettext
 from mulin.core import gate
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places import actions, geometry, queries
-from mulin.core.places.building_list import list_place_views
+from mulin.core.places.building_list import list_place_tabs
 from mulin.core.places.forms import NewPlaceForm, PlaceForm
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.table import place_table
-from mulin.core.saving import saved
+from mulin.core.places.table import build_place_table
+from mulin.core.saving import build_spreadsheet_response
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -41,68 +41,71 @@ from mulin.core.workbench import (
     serve_list,
     serve_record,
 )
-from mulin.core.workbench.action_pages import requested_action
+from mulin.core.workbench.action_pages import get_requested_action
 
 ROWS = 25
-HOMES = {Kind.BUILDING: "people:building", Kind.DOOR: "people:household"}  # their pages show who lives there
+RESIDENT_PAGE_NAMES = {
+    Kind.BUILDING: "people:building",
+    Kind.DOOR: "people:household",
+}  # their pages show who lives there
 
 
-def _get(request: Request, uuid: UUID) -> Place:
-    place = gate.get(Place.objects.select_related("parent"), request.viewer, "read", uuid=uuid)
-    gate.need(request.viewer, "places.edit", place)
+def _get_editable_place_or_404(request: Request, uuid: UUID) -> Place:
+    place = gate.get_visible_or_404(Place.objects.select_related("parent"), request.viewer, "read", uuid=uuid)
+    gate.require_permission(request.viewer, "places.edit", place)
     return place
 
 
-def _get_url(place: Place) -> str:
-    return reverse(HOMES.get(Kind(place.kind), "places:place"), args=[place.uuid])
+def _get_place_url(place: Place) -> str:
+    return reverse(RESIDENT_PAGE_NAMES.get(Kind(place.kind), "places:place"), args=[place.uuid])
 
 
-@page(verb="places.edit")
-def places(request: Request) -> HttpResponse:
+@declare_page_access(verb="places.edit")
+def list_places(request: Request) -> HttpResponse:
     """List the places above building level; a search or a filter by kind also finds buildings and doors."""
     viewer, asked = request.viewer, request.GET
-    rows = gate.visible(Place.objects.filter(viewer.build_scope_filter("places.edit", "path")), viewer, "list")
+    rows = gate.filter_visible(Place.objects.filter(viewer.build_scope_filter("places.edit", "path")), viewer, "list")
     if not (asked.get("q", "").strip() or asked.get("kind")):
-        rows = rows.exclude(kind__in=HOMES)
+        rows = rows.exclude(kind__in=RESIDENT_PAGE_NAMES)
     listing = Listing(
         title=gettext_lazy("楼栋房屋"),
         rows=rows.order_by("path"),
-        views=list_place_views(viewer),
+        views=list_place_tabs(viewer),
         filters=[
             SearchFilter(
                 _("名称"),
-                apply=lambda found, text: found.filter(pk__in=queries.search(text, viewer=viewer).values("pk")),
+                apply=lambda found, text: found.filter(pk__in=queries.search_places(text, viewer=viewer).values("pk")),
                 storable=True,
             ),
             ChoiceFilter("kind", _("类别"), Kind.choices),
         ],
         columns=[
-            Column(_("名称"), lambda row: Cell(row.title, href=_get_url(row)), sort="name"),
+            Column(_("名称"), lambda row: Cell(row.title, href=_get_place_url(row)), sort="name"),
             Column(_("类别"), lambda row: row.get_kind_display(), sort="kind"),
             Column(_("代号"), "path", sort="path"),
             Column(_("电话"), "phone"),
             Column(_("地图"), lambda row: _("未定位") if row.lat_e7 is None else _("已定位")),
         ],
         links=[Link(pgettext("button", "导入"), reverse("imports:places"), "upload")],
-        export=Export(NOBODY, place_table),
+        export=Export(NOBODY, build_place_table),
         per_page=ROWS,
     )
     return serve_list(request, listing)
 
 
-def _build_record(request: Request, row: Place) -> Record:
+def _build_place_record(request: Request, row: Place) -> Record:
     def build_context() -> dict[str, Any]:
-        below = gate.visible(row.children.all(), request.viewer, "list").order_by("kind", Length("code"), "code")
+        below = gate.filter_visible(row.children.all(), request.viewer, "list").order_by("kind", Length("code"), "code")
         shown = Paginator(below, ROWS).get_page(request.GET.get("page"))
-        point = geometry.degrees(row.lat_e7), geometry.degrees(row.lon_e7)
-        return {"place": row, "point": point, "page": shown, "below": [(one, _get_url(one)) for one in shown]}
+        point = geometry.format_degrees(row.lat_e7), geometry.format_degrees(row.lon_e7)
+        return {"place": row, "point": point, "page": shown, "below": [(one, _get_place_url(one)) for one in shown]}
 
     parent = Link(_("楼栋房屋"), reverse("places:list"))
     if row.parent and request.viewer.can("places.edit", row.parent.path):
-        parent = Link(row.parent.title, _get_url(row.parent))
+        parent = Link(row.parent.title, _get_place_url(row.parent))
     return Record(
         title=row.title,
-        url=_get_url(row),
+        url=_get_place_url(row),
         parent=parent,
         template="places/place.html",
         facts="places/place_facts.html",
@@ -111,20 +114,22 @@ def _build_record(request: Request, row: Place) -> Record:
     )
 
 
-@page(verb="places.edit", post=True)
-def place(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb="places.edit", post=True)
+def show_place(request: Request, uuid: UUID) -> HttpResponse:
     """Show, export or edit a place with its children; a building or door redirects to its residents' page."""
-    viewer, row = request.viewer, _get(request, uuid)
+    viewer, row = request.viewer, _get_editable_place_or_404(request, uuid)
     below = Place.objects.filter(path__startswith=row.path).exclude(pk=row.pk).order_by("path")
-    if file := saved(request, row.name, lambda: place_table(gate.visible(below, viewer, "export")), discloses=NOBODY):
+    if file := build_spreadsheet_response(
+        request, row.name, lambda: build_place_table(gate.filter_visible(below, viewer, "export")), discloses=NOBODY
+    ):
         return file
-    record = _build_record(request, row)
-    if row.kind in HOMES and not requested_action(request, record.default_post):
+    record = _build_place_record(request, row)
+    if row.kind in RESIDENT_PAGE_NAMES and not get_requested_action(request, record.default_post):
         return redirect(record.url)
     edit = Action(
         _("编辑名称和位置"),
-        lambda form: _save(form.cleaned_data, row, viewer),
-        partial(PlaceForm, initial=_initial(row)),
+        lambda form: _save_place_form(form.cleaned_data, row, viewer),
+        partial(PlaceForm, initial=_build_place_form_initial(row)),
         note="" if row.kind == Kind.DOOR else _("名称、电话和位置是公开的。"),
         button=_("保存"),
         icon="pencil-line",
@@ -134,22 +139,22 @@ def place(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, record, {"edit": edit}, next_step=add_below, links=links)
 
 
-def _initial(row: Place) -> dict[str, Any]:
+def _build_place_form_initial(row: Place) -> dict[str, Any]:
     return {
         "name": row.name,
         "name_en": row.name_en,
         "phone": row.phone,
-        "lat": geometry.degrees(row.lat_e7),
-        "lon": geometry.degrees(row.lon_e7),
+        "lat": geometry.format_degrees(row.lat_e7),
+        "lon": geometry.format_degrees(row.lon_e7),
         "shape": row.shape,
-        "based_on": actions.place_version(row),
+        "based_on": actions.compute_place_version(row),
     } | ({"estate": row.estate} if row.kind == Kind.COMPOUND else {})
 
 
-def _save(data: dict[str, Any], row: Place, viewer: Viewer) -> None:
+def _save_place_form(data: dict[str, Any], row: Place, viewer: Viewer) -> None:
     now = timezone.now()
     with transaction.atomic():
-        renamed = actions.rename(
+        renamed = actions.rename_place(
             place=row,
             name=data["name"],
             name_en=data["name_en"],
@@ -159,21 +164,21 @@ def _save(data: dict[str, Any], row: Place, viewer: Viewer) -> None:
             by=viewer,
             now=now,
         )
-        actions.place_on_map(
+        actions.set_place_location(
             place=renamed, lat_e7=data["lat"], lon_e7=data["lon"], shape=data["shape"], by=viewer, now=now
         )
 
 
-@page(verb="places.edit", post=True)
-def add(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb="places.edit", post=True)
+def add_child_place(request: Request, uuid: UUID) -> HttpResponse:
     """Add a place below another."""
-    row = _get(request, uuid)
+    row = _get_editable_place_or_404(request, uuid)
 
     def run(form: NewPlaceForm) -> None:
         new = actions.add_place(parent=row, by=request.viewer, now=timezone.now(), **form.cleaned_data)
         messages.success(request, _("已新增：%(name)s。") % {"name": new.name})
 
-    record = _build_record(request, row)
+    record = _build_place_record(request, row)
     if row.kind == Kind.DOOR:
         return redirect(record.url)
     is_building = row.kind == Kind.BUILDING

@@ -5,13 +5,13 @@ from __future__ import annotations
 import re
 
 from mulin.core.places import address
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 
 LONGEST = 80
 _NUMBERS_MEET = re.compile(r"[0-9A-Za-z]{2}")
 
 
-def _strip_building(name: str, building: str) -> str | None:
+def _strip_building_name(name: str, building: str) -> str | None:
     """Return a door's name after its building's name, or None if it does not begin so (101 is not 1 + 01)."""
     rest = name.removeprefix(building)
     return None if rest == name or _NUMBERS_MEET.fullmatch(building[-1:] + rest[:1]) else rest.lstrip("-")
@@ -27,18 +27,18 @@ def derive_door_name(name: str, code: str, building: str, building_code: str, *,
     >>> derive_door_name("敬老楼门卫室", "M", "颐养楼", "J", former="敬老楼")
     '颐养楼门卫室'
     """
-    rest = _strip_building(name, former) if former else None
+    rest = _strip_building_name(name, former) if former else None
     if rest is not None and former != building and not (former in building and name.startswith(building)):
         own = rest
-    elif _strip_building(name, building) is not None or (not building.isascii() and building in name):
+    elif _strip_building_name(name, building) is not None or (not building.isascii() and building in name):
         return name
-    elif (read := address.parse(name)) and (read.building, read.code) == (building_code, code):
+    elif (read := address.parse_address(name)) and (read.building, read.code) == (building_code, code):
         if name.isascii():  # 7-201 names the building by its number, which never changes
             return name
         own = re.sub(r"^.*?(?:号楼|[幢栋棟座组队#])-?", "", name)
     else:
         own = name
-    if not name_key(own):
+    if not build_name_key(own):
         own = code
     joint = "-" if _NUMBERS_MEET.fullmatch(building[-1:] + own[:1]) else ""
     return f"{building[: max(LONGEST - len(joint + own), 0)]}{joint}{own}"[:LONGEST]

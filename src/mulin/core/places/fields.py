@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from mulin.core.fields import ReadField
+from mulin.core.fields import ParsedTextField
 from mulin.core.places import address
 
 
-class DoorField(ReadField):
+class DoorField(ParsedTextField):
     """An address field that returns the typed text, since only a community's places can resolve it.
 
     With `dictated`, fewer inputs need confirming: at a counter, reports are typed or dictated by the dozen.
@@ -24,5 +24,9 @@ class DoorField(ReadField):
 
     def describe(self, text: str, value: str) -> str:
         """Return building, entrance and door for confirmation, or "" if they were typed as plain numbers."""
-        written = address.parse(value)
-        return "" if written is None or address.is_plain(text, dictated=self.dictated) else address.said(written)
+        written = address.parse_address(value)
+        return (
+            ""
+            if written is None or address.is_address_parsed_literally(text, dictated=self.dictated)
+            else address.describe_address(written)
+        )

@@ -7,10 +7,10 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.fields import PhoneField, validating
+from mulin.core.fields import PhoneField, refusal_as_validation_error
 from mulin.core.places import geometry
 from mulin.core.places.models import LEVEL, Estate, Kind, Place
-from mulin.core.typed import plain
+from mulin.core.typed import normalize_input
 
 
 class PointForm(forms.Form):
@@ -24,9 +24,9 @@ class PointForm(forms.Form):
     )
 
     def _clean_coordinate(self, name: str, limit: int) -> int | None:
-        text = plain(self.cleaned_data[name])
-        with validating():
-            return geometry.e7(text, limit) if text else None
+        text = normalize_input(self.cleaned_data[name])
+        with refusal_as_validation_error():
+            return geometry.parse_degrees(text, limit) if text else None
 
     def clean_lat(self) -> int | None:
         """Return the latitude in units of 1e-7 degree."""

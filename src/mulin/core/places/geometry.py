@@ -17,12 +17,12 @@ Point = tuple[int, int]  # (lon_e7, lat_e7), in GeoJSON's order
 Ring = list[Point]
 
 
-def e7(text: str | Decimal, limit: int) -> int:
+def parse_degrees(text: str | Decimal, limit: int) -> int:
     """Parse typed degrees into units of 1e-7; `limit` is 90 for latitude and 180 for longitude.
 
     Examples
     --------
-    >>> e7("31.2304167", 90)
+    >>> parse_degrees("31.2304167", 90)
     312304167
 
     """
@@ -36,43 +36,43 @@ def e7(text: str | Decimal, limit: int) -> int:
     return int((value * E7).to_integral_value())
 
 
-def degrees(number: int | None) -> str:
+def format_degrees(number: int | None) -> str:
     """Format units of 1e-7 degree as decimal degrees, or "" for None.
 
-    >>> degrees(312304167), degrees(1200000000), degrees(None)
+    >>> format_degrees(312304167), format_degrees(1200000000), format_degrees(None)
     ('31.2304167', '120', '')
     """
     return "" if number is None else format((Decimal(number) / E7).normalize(), "f")
 
 
-def _point(pair: Any) -> Point:
+def _parse_geojson_point(pair: Any) -> Point:
     if not isinstance(pair, list) or len(pair) not in {2, 3}:
         raise Refusal(_("图形里有一个点不是“经度，纬度”。"))
     if any(isinstance(number, bool) or not isinstance(number, int | Decimal) for number in pair):
         raise Refusal(_("图形里有一个点不是“经度，纬度”。"))
-    return e7(Decimal(pair[0]), 180), e7(Decimal(pair[1]), 90)
+    return parse_degrees(Decimal(pair[0]), 180), parse_degrees(Decimal(pair[1]), 90)
 
 
-def _ring(points: Any) -> Ring:
-    ring = [_point(pair) for pair in points] if isinstance(points, list) else []
+def _parse_geojson_ring(points: Any) -> Ring:
+    ring = [_parse_geojson_point(pair) for pair in points] if isinstance(points, list) else []
     if len(ring) < 4 or ring[0] != ring[-1]:
         raise Refusal(_("图形的边线没有闭合：最后一点要和第一点一样。"))
     return ring
 
 
-def _parts(shape: Any) -> list[list[Ring]]:
+def _parse_geojson_polygons(shape: Any) -> list[list[Ring]]:
     kind = shape.get("type") if isinstance(shape, dict) else None
     coordinates = shape.get("coordinates") if isinstance(shape, dict) else None
     if kind == "Polygon" and isinstance(coordinates, list) and coordinates:
-        return [[_ring(points) for points in coordinates]]
+        return [[_parse_geojson_ring(points) for points in coordinates]]
     if kind == "MultiPolygon" and isinstance(coordinates, list) and coordinates:
         if not all(isinstance(polygon, list) and polygon for polygon in coordinates):
             raise Refusal(_("图形里有一块是空的。"))
-        return [[_ring(points) for points in polygon] for polygon in coordinates]
+        return [[_parse_geojson_ring(points) for points in polygon] for polygon in coordinates]
     raise Refusal(_("图形要用 GeoJSON 的 Polygon 或 MultiPolygon。"))
 
 
-def read_shape(text: str) -> list[list[Ring]]:
+def parse_geojson_outline(text: str) -> list[list[Ring]]:
     """Parse a GeoJSON text into polygons, each an outer ring and its holes."""
     if len(text) > LONGEST:
         raise Refusal(_("图形太细了，请用更少的点。"))
@@ -80,33 +80,35 @@ def read_shape(text: str) -> list[list[Ring]]:
         shape = json.loads(text, parse_float=Decimal, parse_constant=str)
     except (ValueError, RecursionError) as error:
         raise Refusal(_("图形不是 GeoJSON 文字。")) from error
-    return _parts(shape)
+    return _parse_geojson_polygons(shape)
 
 
-def clean_shape(text: str) -> str:
+def clean_geojson_outline(text: str) -> str:
     """Validate a GeoJSON outline and return it for storing, with at most seven decimals; empty stays empty."""
     if not text.strip():
         return ""
-    polygons = ", ".join(f"[{', '.join(_ring_text(ring) for ring in polygon)}]" for polygon in read_shape(text))
+    polygons = ", ".join(
+        f"[{', '.join(_format_ring(ring) for ring in polygon)}]" for polygon in parse_geojson_outline(text)
+    )
     return f'{{"type": "MultiPolygon", "coordinates": [{polygons}]}}'
 
 
-def _ring_text(ring: Ring) -> str:
-    return f"[{', '.join(f'[{_degrees(lon)}, {_degrees(lat)}]' for lon, lat in ring)}]"
+def _format_ring(ring: Ring) -> str:
+    return f"[{', '.join(f'[{_format_coordinate(lon)}, {_format_coordinate(lat)}]' for lon, lat in ring)}]"
 
 
-def _degrees(number: int) -> str:
+def _format_coordinate(number: int) -> str:
     return format((Decimal(number) / E7).normalize(), "f")
 
 
-def _on_edge(point: Point, start: Point, end: Point) -> bool:
+def _is_point_on_edge(point: Point, start: Point, end: Point) -> bool:
     (x, y), (x1, y1), (x2, y2) = point, start, end
     if (x2 - x1) * (y - y1) != (y2 - y1) * (x - x1):
         return False
     return min(x1, x2) <= x <= max(x1, x2) and min(y1, y2) <= y <= max(y1, y2)
 
 
-def _in_ring(point: Point, ring: Ring) -> bool:
+def _is_point_in_ring(point: Point, ring: Ring) -> bool:
     """Return whether a point lies inside a ring, by the even-odd rule in exact integer arithmetic."""
     x, y = point
     inside = False
@@ -118,11 +120,11 @@ def _in_ring(point: Point, ring: Ring) -> bool:
     return inside
 
 
-def contains(parts: list[list[Ring]], point: Point) -> bool:
+def is_point_in_polygons(parts: list[list[Ring]], point: Point) -> bool:
     """Return whether the point lies in one of the polygons; edges, including those of holes, count as inside."""
     for polygon in parts:
-        if any(_on_edge(point, a, b) for ring in polygon for a, b in pairwise(ring)):
+        if any(_is_point_on_edge(point, a, b) for ring in polygon for a, b in pairwise(ring)):
             return True
-        if _in_ring(point, polygon[0]) and not any(_in_ring(point, hole) for hole in polygon[1:]):
+        if _is_point_in_ring(point, polygon[0]) and not any(_is_point_in_ring(point, hole) for hole in polygon[1:]):
             return True
     return False

@@ -12,10 +12,10 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.pages import Request
-from mulin.core.places.grids import NO_GRID, GridMap, label_grids, list_grids, match_grid
+from mulin.core.places.grids import NO_GRID, GridMap, build_grid_choices, build_grid_condition, list_grids
 from mulin.core.places.models import Grid
 from mulin.core.workbench import ChoiceFilter, Column
-from mulin.core.workbench.columns import Rows, read_lookup
+from mulin.core.workbench.columns import Rows, resolve_attribute_path
 
 PARAMETER = "grid"
 _COMMUNITY_PARAMETERS = ("community", "place")
@@ -47,15 +47,15 @@ class GridListing:
     def filter_rows(self, rows: Rows, ticked: list[str]) -> Rows:
         """Keep the rows that lie in the selected grids."""
         if isinstance(rows, QuerySet):
-            return rows.filter(reduce(or_, (match_grid(value, self.column) for value in ticked)))
-        return [row for row in rows if self.map.get_filter_value(read_lookup(row, self.column)) in ticked]
+            return rows.filter(reduce(or_, (build_grid_condition(value, self.column) for value in ticked)))
+        return [row for row in rows if self.map.get_filter_value(resolve_attribute_path(row, self.column)) in ticked]
 
     def count_rows(self, rows: Rows) -> Counter[str]:
         """Count the rows of each grid."""
         if isinstance(rows, QuerySet):
             paths = Counter(path for _pk, path in rows.order_by().values_list("pk", self.column))
         else:
-            paths = Counter(read_lookup(row, self.column) for row in rows)
+            paths = Counter(resolve_attribute_path(row, self.column) for row in rows)
         found = Counter[str]()
         for path, number in paths.items():
             found[self.map.get_filter_value(path)] += number
@@ -64,7 +64,7 @@ class GridListing:
     def build_filter(self, *, counts: bool = True) -> ChoiceFilter:
         """Return the grid filter, with counts if only one community is shown."""
         has_rest = self.grids or NO_GRID in self.request.GET.getlist(PARAMETER)
-        choices = [*label_grids(self.grids), *([(NO_GRID, str(_("未划入网格")))] if has_rest else [])]
+        choices = [*build_grid_choices(self.grids), *([(NO_GRID, str(_("未划入网格")))] if has_rest else [])]
         count = self.count_rows if counts and self.is_one_community else None
         return ChoiceFilter(PARAMETER, _("网格"), choices, apply=self.filter_rows, count=count)
 
@@ -72,7 +72,9 @@ class GridListing:
         """Return the grid column; `read_path` is needed if `Listing.prepare` wraps the rows."""
         return Column(
             _("网格"),
-            lambda row: self.map.get_grid_name(read_path(row) if read_path else read_lookup(row, self.column)),
+            lambda row: self.map.get_grid_name(
+                read_path(row) if read_path else resolve_attribute_path(row, self.column)
+            ),
             shown=self.is_one_community,
             exported=bool(self.grids),
         )

@@ -14,63 +14,74 @@ from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.language import in_english
+from mulin.core.language import is_english_active
 from mulin.core.places.models import Grid, GridPlace, Place
-from mulin.core.places.normal import as_walked, name_key
-from mulin.core.places.queries import COMMUNITIES, community_path, community_title, prefixes, without_door
-from mulin.core.typed import as_uuid
-from mulin.core.typed.numerals import arabic
+from mulin.core.places.normal import build_name_key, build_natural_sort_key
+from mulin.core.places.queries import (
+    COMMUNITIES,
+    coarsen_to_building,
+    get_community_path,
+    get_community_title,
+    list_path_prefixes,
+)
+from mulin.core.typed import parse_uuid
+from mulin.core.typed.numerals import convert_chinese_numerals
 
 NO_GRID = "none"  # in a query, in place of a grid's uuid
 _NUMBERED = re.compile(r"(?:网格)?第?0*(\d+)号?(?:网格)?")
 
 
-def build_grid_key(name: str) -> str:
+def normalize_grid_name(name: str) -> str:
     """Normalise a grid's name for comparing, so that 第一网格 and 网格01 are equal.
 
-    >>> [build_grid_key(name) for name in ("第一网格", "第 1 网格", "网格01", "1", "第十二网格", "桂花网格", "桂花")]
+    >>> [normalize_grid_name(name) for name in ("第一网格", "第 1 网格", "网格01", "1", "第十二网格", "桂花网格", "桂花")]
     ['1', '1', '1', '1', '12', '桂花', '桂花']
     """
-    key = arabic(name_key(name))[:80]
+    key = convert_chinese_numerals(build_name_key(name))[:80]
     numbered = _NUMBERED.fullmatch(key)
     return numbered[1] if numbered else key.removesuffix("网格") or key
 
 
-def name_grid(grid: Grid) -> str:
+def get_grid_title(grid: Grid) -> str:
     """Return a grid's name in the reader's language; only numbered grids have an English name."""
-    return _("第%(n)s网格") % {"n": grid.name_key} if in_english() and grid.name_key.isdecimal() else grid.name
+    return _("第%(n)s网格") % {"n": grid.name_key} if is_english_active() and grid.name_key.isdecimal() else grid.name
 
 
-def find_grid(path: str, name: str) -> Grid | None:
+def find_grid_by_name(path: str, name: str) -> Grid | None:
     """Return the named grid in a path's community, or None; the name may begin with the community's."""
-    home = community_path(path)
+    home = get_community_path(path)
     grids = {grid.name_key: grid for grid in Grid.objects.filter(place_path=home).select_related("community")}
     if not grids:
         return None
     community = next(iter(grids.values())).community.name_key
-    return grids.get(build_grid_key(name)) or grids.get(build_grid_key(name_key(name).removeprefix(community)))
+    return grids.get(normalize_grid_name(name)) or grids.get(
+        normalize_grid_name(build_name_key(name).removeprefix(community))
+    )
 
 
 def sort_grids(grids: Iterable[Grid]) -> list[Grid]:
     """Sort grids by community, then by number, so that the second comes before the tenth."""
-    return sorted(grids, key=lambda grid: (grid.place_path, as_walked(grid.name_key)))
+    return sorted(grids, key=lambda grid: (grid.place_path, build_natural_sort_key(grid.name_key)))
 
 
 def list_grids(viewer: Viewer, verb: str = "people.read") -> list[Grid]:
     """Return the grids of the communities where the viewer holds the permission."""
-    return sort_grids(gate.visible(Grid.objects.filter(viewer.build_scope_filter(verb)), viewer, "list"))
+    return sort_grids(gate.filter_visible(Grid.objects.filter(viewer.build_scope_filter(verb)), viewer, "list"))
 
 
-def label_grids(grids: Collection[Grid]) -> list[tuple[str, str]]:
+def build_grid_choices(grids: Collection[Grid]) -> list[tuple[str, str]]:
     """Return each grid's uuid and name, with its community if the grids lie in several."""
     several = len({grid.place_path for grid in grids}) > 1
     return [
-        (str(grid.uuid), f"{community_title(grid.place_path)} {name_grid(grid)}" if several else name_grid(grid))
+        (
+            str(grid.uuid),
+            f"{get_community_title(grid.place_path)} {get_grid_title(grid)}" if several else get_grid_title(grid),
+        )
         for grid in grids
     ]
 
 
-def _join_runs(places: list[Place]) -> Iterator[str]:
+def _describe_building_ranges(places: list[Place]) -> Iterator[str]:
     """Yield the names of a compound's buildings, with three or more consecutive ones as a range."""
     runs: list[list[Place]] = []
     for place in places:
@@ -84,32 +95,34 @@ def _join_runs(places: list[Place]) -> Iterator[str]:
         yield from [_("%(first)s至%(last)s") % {"first": names[0], "last": names[-1]}] if len(run) > 2 else names
 
 
-def describe_places(places: Iterable[Place]) -> str:
+def describe_grid_area(places: Iterable[Place]) -> str:
     """Describe a grid's places for residents (桂花新村 1幢至14幢); doors are private, so their building is named."""
     whole, parts = defaultdict[Place | None, list[Place]](list), dict[str, None]()
-    for place in sorted(places, key=lambda place: as_walked(place.path)):
-        shown = without_door(place)
+    for place in sorted(places, key=lambda place: build_natural_sort_key(place.path)):
+        shown = coarsen_to_building(place)
         compound = shown.parent if shown.parent and shown.parent.kind not in COMMUNITIES else None
         if shown == place:
             whole[compound].append(place)
         else:
             parts[_("%(place)s的一部分") % {"place": f"{compound or ''} {shown}".strip()}] = None
-    named = (f"{compound or ''} {_('、').join(_join_runs(some))}".strip() for compound, some in whole.items())
+    named = (
+        f"{compound or ''} {_('、').join(_describe_building_ranges(some))}".strip() for compound, some in whole.items()
+    )
     return _("；").join([*named, *parts])
 
 
-def select_places() -> QuerySet[Any]:
+def select_places_with_grid() -> QuerySet[Any]:
     """Return all places with the alias `in_grid`: the key of the nearest grid at or above each."""
     link = "grid_link__grid"
     return Place.objects.alias(in_grid=Coalesce(link, f"parent__{link}", f"parent__parent__{link}"))
 
 
-def match_grid(value: str, column: str = "place_path") -> Q:
+def build_grid_condition(value: str, column: str = "place_path") -> Q:
     """Return a Q for rows whose place path lies in the grid with this uuid, or in no grid for `NO_GRID`."""
     if value == NO_GRID:
-        return ~Q((f"{column}__in", select_places().filter(in_grid__isnull=False).values("path")))
-    grid = Grid.objects.filter(uuid__in=[found] if (found := as_uuid(value)) else []).values("pk")
-    return Q((f"{column}__in", select_places().filter(in_grid__in=grid).values("path")))
+        return ~Q((f"{column}__in", select_places_with_grid().filter(in_grid__isnull=False).values("path")))
+    grid = Grid.objects.filter(uuid__in=[found] if (found := parse_uuid(value)) else []).values("pk")
+    return Q((f"{column}__in", select_places_with_grid().filter(in_grid__in=grid).values("path")))
 
 
 class GridMap:
@@ -125,12 +138,12 @@ class GridMap:
         """Return the grid in which a place path lies, or None."""
         if not path or not self.by_path:
             return None
-        return next((self.by_path[one] for one in reversed(prefixes(path)) if one in self.by_path), None)
+        return next((self.by_path[one] for one in reversed(list_path_prefixes(path)) if one in self.by_path), None)
 
     def get_grid_name(self, path: str) -> str:
         """Return the name of a place path's grid, or "" if it has none."""
         grid = self.find_grid(path)
-        return name_grid(grid) if grid else ""
+        return get_grid_title(grid) if grid else ""
 
     def get_filter_value(self, path: str) -> str:
         """Return the query-string value of a place path's grid: its uuid, or `NO_GRID`."""

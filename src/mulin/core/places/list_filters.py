@@ -9,36 +9,36 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import Home, communities_for, places_for
-from mulin.core.workbench.filters import ChoiceFilter, match_any
+from mulin.core.places.queries import CommunitySummary, list_permitted_communities, list_permitted_places
+from mulin.core.workbench.filters import ChoiceFilter, build_any_choice_filter
 
 
 def build_place_filter(
-    places: Iterable[Place | Home], column: str = "place_path", *, name: str = "place", label: str = ""
+    places: Iterable[Place | CommunitySummary], column: str = "place_path", *, name: str = "place", label: str = ""
 ) -> ChoiceFilter:
     """Return a filter that keeps the rows whose path in `column` is at or below a selected place."""
     choices = [(place.path, place.title) for place in places]
-    below = match_any(lambda path: Q((f"{column}__below", path)))
+    below = build_any_choice_filter(lambda path: Q((f"{column}__below", path)))
     return ChoiceFilter(name, label or _("社区"), choices, apply=below)
 
 
 def build_community_filter(viewer: Viewer, verb: str) -> ChoiceFilter:
     """Return a filter of the communities where the viewer holds the permission; no choices if only one."""
-    mine = list(communities_for(viewer, verb))
+    mine = list(list_permitted_communities(viewer, verb))
     return build_place_filter(mine if len(mine) > 1 else [], name="community")
 
 
 def build_compound_filters(viewer: Viewer, verb: str, column: str = "place_path") -> list[ChoiceFilter]:
     """Return the filter by community, or by compound for staff of one community; none if there is no choice."""
     name, label = "community", _("社区")
-    places = list(communities_for(viewer, verb))
+    places = list(list_permitted_communities(viewer, verb))
     if len(places) == 1:
         name, label = "compound", _("小区或自然村")
         places = list(Place.objects.filter(parent=places[0], kind__in=[Kind.COMPOUND, Kind.HAMLET]).order_by("path"))
     return [build_place_filter(places, column, name=name, label=label)] if len(places) > 1 else []
 
 
-def build_level_filters(viewer: Viewer, verb: str, column: str = "place_path") -> list[ChoiceFilter]:
+def build_exact_place_filters(viewer: Viewer, verb: str, column: str = "place_path") -> list[ChoiceFilter]:
     """Return a filter by exact place, in which the sub-district means only its own rows; none for one place."""
-    places = [(place.path, place.title) for place in places_for(viewer, verb)]
+    places = [(place.path, place.title) for place in list_permitted_places(viewer, verb)]
     return [ChoiceFilter("place", _("社区"), places, column)] if len(places) > 1 else []

@@ -10,17 +10,17 @@ from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
-from mulin.core.places.grids import GridMap, build_grid_key
+from mulin.core.places.grids import GridMap, normalize_grid_name
 from mulin.core.places.models import Grid, GridPlace, Kind, Place
-from mulin.core.places.permission import need_at
-from mulin.core.places.queries import community_path
-from mulin.core.refusals import need
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.queries import get_community_path
+from mulin.core.refusals import require
 
 VERB = "people.edit"  # who may say where somebody lives may say which grid that is
 
 
 @dataclass
-class Assignment:
+class GridAssignment:
     """The grid changes of an import: new grids, new links, and links moved to another grid."""
 
     grids: list[Grid] = field(default_factory=list)
@@ -28,7 +28,7 @@ class Assignment:
     moved: list[GridPlace] = field(default_factory=list)
 
 
-def _choose_places(listed: Mapping[Place, Grid], known: GridMap) -> dict[Place, Grid]:
+def _choose_places_to_link(listed: Mapping[Place, Grid], known: GridMap) -> dict[Place, Grid]:
     """Link whole buildings where that equals linking their doors, or where the building has no grid yet."""
     chosen = {place: grid for place, grid in listed.items() if place.kind != Kind.DOOR}
     buildings = defaultdict[Place, dict[Place, Grid]](dict)
@@ -49,24 +49,24 @@ def _choose_places(listed: Mapping[Place, Grid], known: GridMap) -> dict[Place, 
     return chosen
 
 
-def assign_listed_homes(*, names: Mapping[str, str], by: Viewer) -> Assignment:
+def assign_homes_to_grids(*, names: Mapping[str, str], by: Viewer) -> GridAssignment:
     """Compute the links that put each home, by path, into the named grid, creating missing grids.
 
     The caller stores the links, so that it can note what stood there before.
     """
-    homes = {community_path(path) for path in names}
+    homes = {get_community_path(path) for path in names}
     for home in homes:
-        need_at(by, VERB, home)
-    communities, done = Place.objects.filter(path__in=homes).in_bulk(field_name="path"), Assignment()
+        require_permission_at(by, VERB, home)
+    communities, done = Place.objects.filter(path__in=homes).in_bulk(field_name="path"), GridAssignment()
     grids = {(grid.place_path, grid.name_key): grid for grid in Grid.objects.filter(place_path__in=homes)}
     listed = {}
     for place in Place.objects.filter(path__in=list(names)).select_related("parent").order_by("path"):
-        home, name = community_path(place.path), names[place.path]
-        if (key := (home, build_grid_key(name))) not in grids:
+        home, name = get_community_path(place.path), names[place.path]
+        if (key := (home, normalize_grid_name(name))) not in grids:
             grids[key] = Grid.objects.create(community=communities[home], place_path=home, name=name, name_key=key[1])
             done.grids.append(grids[key])
         listed[place] = grids[key]
-    chosen = _choose_places(listed, GridMap())
+    chosen = _choose_places_to_link(listed, GridMap())
     links = {link.place_id: link for link in GridPlace.objects.filter(place__in=list(chosen))}
     for place, grid in chosen.items():
         if place.pk not in links:
@@ -77,19 +77,19 @@ def assign_listed_homes(*, names: Mapping[str, str], by: Viewer) -> Assignment:
     return done
 
 
-def remove_listed_grids(*, rows: Sequence[Grid | GridPlace], by: Viewer) -> dict[int, str]:
+def remove_imported_grids(*, rows: Sequence[Grid | GridPlace], by: Viewer) -> dict[int, str]:
     """Delete the grids or links that an import made; return the grids kept because they have other places."""
     grids = Grid.objects.filter(pk__in={row.pk if isinstance(row, Grid) else row.grid_id for row in rows})
     for path in set(grids.values_list("place_path", flat=True)):
-        need_at(by, VERB, path)
+        require_permission_at(by, VERB, path)
     GridPlace.objects.filter(pk__in=[row.pk for row in rows if isinstance(row, GridPlace)]).delete()
     made = Grid.objects.filter(pk__in=[row.pk for row in rows if isinstance(row, Grid)])
     made.filter(links=None).delete()
     return dict.fromkeys(made.values_list("pk", flat=True), _("后来又划入了别的地方"))
 
 
-def restore_listed_link(*, link: GridPlace, grid: int, by: Viewer) -> None:
+def restore_grid_link(*, link: GridPlace, grid: int, by: Viewer) -> None:
     """Move a place back to the grid that it had before an import."""
-    need_at(by, VERB, link.place.path)
-    need(Grid.objects.filter(pk=grid).exists(), _("原来的网格已经删除了"))
+    require_permission_at(by, VERB, link.place.path)
+    require(Grid.objects.filter(pk=grid).exists(), _("原来的网格已经删除了"))
     GridPlace.objects.filter(pk=link.pk).update(grid=grid)

@@ -12,11 +12,11 @@ from django.db import transaction
 from mulin.core.gate import Viewer
 from mulin.core.places import queries, walking
 from mulin.core.places.models import LEVEL, Kind, Place
-from mulin.core.places.permission import need_at
-from mulin.core.records.used import used
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.used import find_referenced_rows
 
 
-def remove_places(
+def delete_unused_places(
     *,
     places: Sequence[Place],
     by: Viewer,
@@ -30,24 +30,24 @@ def remove_places(
     """
     stay: dict[int, str] = {}
     with transaction.atomic():
-        for _level, some in groupby(sorted(places, key=_depth, reverse=True), key=_depth):
+        for _level, some in groupby(sorted(places, key=_get_place_level, reverse=True), key=_get_place_level):
             rows = list(some)
             for row in rows:
                 if row.kind != Kind.DOOR or not by.can("people.edit", row.path):
-                    need_at(by, "places.edit", row.path)
-            stay |= used(rows, but=[*but, "places.GridPlace"]) | _named(rows, but)
+                    require_permission_at(by, "places.edit", row.path)
+            stay |= find_referenced_rows(rows, but=[*but, "places.GridPlace"]) | _find_places_used_by_path(rows, but)
             Place.objects.filter(pk__in=[row.pk for row in rows if row.pk not in stay]).delete()
         queries.NAMES.changed()
         if any(row.lat_e7 is not None for row in places):
-            walking.changed()
+            walking.invalidate_walking_map()
     return stay
 
 
-def _depth(row: Place) -> int:
+def _get_place_level(row: Place) -> int:
     return LEVEL[Kind(row.kind)]
 
 
-def _named(rows: Sequence[Place], but: Collection[str]) -> dict[int, str]:
+def _find_places_used_by_path(rows: Sequence[Place], but: Collection[str]) -> dict[int, str]:
     """Return the places to which some model refers by `place_path` rather than by foreign key."""
     keys, found = {row.path: row.pk for row in rows}, dict[int, str]()
     for model in apps.get_models():

@@ -12,7 +12,7 @@ STANDARD = "《城市居住区规划设计标准》GB 50180-2018 附录B（没�
 LOCAL = "本地添的"
 
 
-class Usual(NamedTuple):
+class DefaultNeed(NamedTuple):
     """An everyday need that a new installation starts with."""
 
     code: str
@@ -22,28 +22,28 @@ class Usual(NamedTuple):
     source: str = STANDARD
 
 
-USUAL = (
-    Usual("market", "买菜", "Food shopping"),
-    Usual("pharmacy", "药店", "Pharmacy"),
-    Usual("clinic", "看病", "Clinic"),
-    Usual("canteen", "老年食堂", "Canteen for older people"),
-    Usual("service", "办事窗口", "Service counter"),
-    Usual("kindergarten", "幼儿园", "Kindergarten"),
-    Usual("school", "小学", "Primary school"),
-    Usual("activity", "活动室", "Activity room"),
-    Usual("park", "活动场地", "Park or open ground"),
-    Usual("bus", "公交站", "Bus stop"),
-    Usual("library", "图书室", "Library", counts=False, source=LOCAL),
-    Usual("toilet", "公共厕所", "Public toilet", counts=False),
-    Usual("parcel", "快递点", "Parcel point", counts=False),
-    Usual("repair", "修修补补", "Repairs", counts=False, source=LOCAL),
+DEFAULT_NEEDS = (
+    DefaultNeed("market", "买菜", "Food shopping"),
+    DefaultNeed("pharmacy", "药店", "Pharmacy"),
+    DefaultNeed("clinic", "看病", "Clinic"),
+    DefaultNeed("canteen", "老年食堂", "Canteen for older people"),
+    DefaultNeed("service", "办事窗口", "Service counter"),
+    DefaultNeed("kindergarten", "幼儿园", "Kindergarten"),
+    DefaultNeed("school", "小学", "Primary school"),
+    DefaultNeed("activity", "活动室", "Activity room"),
+    DefaultNeed("park", "活动场地", "Park or open ground"),
+    DefaultNeed("bus", "公交站", "Bus stop"),
+    DefaultNeed("library", "图书室", "Library", counts=False, source=LOCAL),
+    DefaultNeed("toilet", "公共厕所", "Public toilet", counts=False),
+    DefaultNeed("parcel", "快递点", "Parcel point", counts=False),
+    DefaultNeed("repair", "修修补补", "Repairs", counts=False, source=LOCAL),
 )
 
 
-def provide(*, using: str, **_more: Any) -> None:
+def seed_default_needs(*, using: str, **_more: Any) -> None:
     """Create the default everyday needs after a migration, if there are none."""
     if Need.objects.using(using).exists():
         return
     Need.objects.using(using).bulk_create(
-        Need(**usual._asdict(), starts_on=SINCE, order=order) for order, usual in enumerate(USUAL)
+        Need(**usual._asdict(), starts_on=SINCE, order=order) for order, usual in enumerate(DEFAULT_NEEDS)
     )

@@ -13,44 +13,44 @@ _COMMON = re.compile("[0-9\u4e00-\u9fff]*")  # in normal form as they are; most 
 LONGEST = 120
 
 
-def name_key(name: str, longest: int = LONGEST) -> str:
+def build_name_key(name: str, longest: int = LONGEST) -> str:
     """Normalise a name for searching: one width and case, no spaces or dots; rare characters are kept.
 
-    >>> name_key("阿依古丽 · 买买提") == name_key("阿依古丽.买买提") == "阿依古丽买买提"
+    >>> build_name_key("阿依古丽 · 买买提") == build_name_key("阿依古丽.买买提") == "阿依古丽买买提"
     True
-    >>> name_key("Ｗang  ＸiaoMing")
+    >>> build_name_key("Ｗang  ＸiaoMing")
     'wangxiaoming'
-    >>> name_key("𠮷野𣑊") == "𠮷野𣑊"
+    >>> build_name_key("𠮷野𣑊") == "𠮷野𣑊"
     True
     """
     return (name if _COMMON.fullmatch(name) else _NOISE.sub("", normal(name)))[:longest]
 
 
-def joined_name(text: str) -> str:
+def clean_typed_name(text: str) -> str:
     """Strip a dictated full stop from a name, and the padding spaces from a short Chinese one.
 
-    >>> joined_name("李  明"), joined_name("欧阳 明。"), joined_name("阿依古丽 买买提"), joined_name("Li Ming")
+    >>> clean_typed_name("李  明"), clean_typed_name("欧阳 明。"), clean_typed_name("阿依古丽 买买提"), clean_typed_name("Li Ming")
     ('李明', '欧阳明', '阿依古丽 买买提', 'Li Ming')
     """
-    kept = tidy(text).rstrip("。，、；")
+    kept = collapse_whitespace(text).rstrip("。，、；")
     bare = kept.replace(" ", "")
     return bare if _SHORT.fullmatch(bare) else kept
 
 
-def tidy(text: str) -> str:
+def collapse_whitespace(text: str) -> str:
     """Trim a typed line and collapse runs of whitespace, dropping characters that cannot be stored.
 
-    >>> tidy("  张  三 ")
+    >>> collapse_whitespace("  张  三 ")
     '张 三'
     """
     kept = text.replace("\x00", "").encode("utf-8", "ignore").decode("utf-8")
     return " ".join(kept.split())
 
 
-def as_walked(path: str) -> list[str]:
+def build_natural_sort_key(path: str) -> list[str]:
     """Return a key that sorts place paths numerically, so that building 2 comes before building 10.
 
-    >>> sorted(["GH/10/1-101/", "GH/2/2-101/", "GH/2/1-1001/", "GH/2/1-201/"], key=as_walked)
+    >>> sorted(["GH/10/1-101/", "GH/2/2-101/", "GH/2/1-1001/", "GH/2/1-201/"], key=build_natural_sort_key)
     ['GH/2/1-201/', 'GH/2/1-1001/', 'GH/2/2-101/', 'GH/10/1-101/']
     """
     return [part.zfill(8) if part.isdigit() else part for part in re.split(r"(\d+)", path)]

@@ -8,31 +8,31 @@ from datetime import date, datetime, timedelta
 from functools import cached_property, lru_cache
 
 from mulin.core.places.models import Facility, FormerHours
-from mulin.core.places.opening_hours import Hours, minute_of_week
-from mulin.core.places.opening_hours_parser import kept
+from mulin.core.places.opening_hours import OpeningHours, minute_of_week
+from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.records import calendar
 from mulin.core.records.days import ZONE
-from mulin.core.records.workdays import Calendar
+from mulin.core.records.workdays import WorkingCalendar
 
 SEARCHED = 60  # days; no run of holidays is that long
 
-_parse_hours = lru_cache(maxsize=256)(kept)
+_parse_hours = lru_cache(maxsize=256)(parse_opening_hours)
 
 
 class OpenDays:
     """A lookup of the days on which facilities are open, which loads the holidays at most once."""
 
     @cached_property
-    def calendar(self) -> Calendar:
+    def calendar(self) -> WorkingCalendar:
         """Return the working calendar, loaded from the database on first use."""
-        return calendar.fresh()
+        return calendar.load_working_calendar()
 
     def _is_holiday(self, day: date) -> bool:
         return self.calendar.days.get(day) is False
 
     def is_open_on(self, facility: Facility, day: date) -> bool:
         """Return whether a facility opens on a day; with unknown hours, on every day except public holidays."""
-        if is_closed(facility, day):
+        if is_permanently_closed(facility, day):
             return False
         hours = _parse_hours(facility.hours)
         if hours is None:
@@ -50,12 +50,12 @@ class OpenDays:
         return next((one for one in days if self.is_open_on(facility, one)), None)
 
 
-def is_closed(facility: Facility, day: date) -> bool:
+def is_permanently_closed(facility: Facility, day: date) -> bool:
     """Return whether the facility has closed for good before the day."""
     return facility.ends_on is not None and facility.ends_on < day
 
 
-def _covers(hours: Hours | None, starts: datetime, ends: datetime) -> bool:
+def _is_within_hours(hours: OpeningHours | None, starts: datetime, ends: datetime) -> bool:
     if hours is None:
         return True
     first = minute_of_week(starts.astimezone(ZONE))
@@ -81,4 +81,6 @@ class HoursHistory:
         then = next((row.hours for row in self._former[facility.pk] if row.replaced_at >= arranged_at), None)
         if then is None:
             return False
-        return _covers(_parse_hours(then), starts, ends) and not _covers(_parse_hours(facility.hours), starts, ends)
+        return _is_within_hours(_parse_hours(then), starts, ends) and not _is_within_hours(
+            _parse_hours(facility.hours), starts, ends
+        )

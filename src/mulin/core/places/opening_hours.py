@@ -17,7 +17,7 @@ Slot = tuple[int, int]  # minutes of the day; beyond midnight the second is more
 
 
 @dataclass(frozen=True)
-class Hours:
+class OpeningHours:
     """Weekly opening hours: each day's time slots from Monday on, and whether it opens on public holidays."""
 
     days: tuple[tuple[Slot, ...], ...]
@@ -26,7 +26,10 @@ class Hours:
     @property
     def text(self) -> str:
         """Return the opening hours in the short form that is stored."""
-        parts = [f"{_short(days)} {','.join(map(_times, slots))}" for days, slots in _groups(self.days)]
+        parts = [
+            f"{_format_day_ranges(days)} {','.join(map(_format_time_slot, slots))}"
+            for days, slots in _group_days_by_slots(self.days)
+        ]
         return "; ".join([*parts, *([] if self.holidays else ["PH off"])])
 
     @property
@@ -60,15 +63,15 @@ def minute_of_week(local: datetime) -> int:
     return local.weekday() * DAY + local.hour * 60 + local.minute
 
 
-def _clock(minute: int) -> str:
+def _format_minute_of_day(minute: int) -> str:
     return f"{minute // 60 % 24 if minute != DAY else 24:02}:{minute % 60:02}"
 
 
-def _times(slot: Slot) -> str:
-    return f"{_clock(slot[0])}-{_clock(slot[1])}"
+def _format_time_slot(slot: Slot) -> str:
+    return f"{_format_minute_of_day(slot[0])}-{_format_minute_of_day(slot[1])}"
 
 
-def _groups(days: tuple[tuple[Slot, ...], ...]) -> list[tuple[list[int], tuple[Slot, ...]]]:
+def _group_days_by_slots(days: tuple[tuple[Slot, ...], ...]) -> list[tuple[list[int], tuple[Slot, ...]]]:
     """Group the weekdays that have the same time slots, in order, leaving out closed days."""
     found: dict[tuple[Slot, ...], list[int]] = {}
     for number, slots in enumerate(days):
@@ -77,7 +80,7 @@ def _groups(days: tuple[tuple[Slot, ...], ...]) -> list[tuple[list[int], tuple[S
     return [(numbers, slots) for slots, numbers in found.items()]
 
 
-def _runs(days: list[int]) -> list[tuple[int, int]]:
+def _group_consecutive_days(days: list[int]) -> list[tuple[int, int]]:
     runs: list[tuple[int, int]] = []
     for day in days:
         if runs and runs[-1][1] == day - 1:
@@ -87,32 +90,35 @@ def _runs(days: list[int]) -> list[tuple[int, int]]:
     return runs
 
 
-def _short(days: list[int]) -> str:
-    return ",".join(SHORT[a] if a == b else f"{SHORT[a]}-{SHORT[b]}" for a, b in _runs(days))
+def _format_day_ranges(days: list[int]) -> str:
+    return ",".join(SHORT[a] if a == b else f"{SHORT[a]}-{SHORT[b]}" for a, b in _group_consecutive_days(days))
 
 
-def may_end_in_afternoon(slot: Slot) -> bool:
+def is_probable_am_pm_mistake(slot: Slot) -> bool:
     """Return whether an overnight slot probably meant the afternoon, as 09:00-05:00 does."""
     start, end = slot
     return start < 13 * 60 and end >= DAY + 60 and start <= end - DAY // 2 < DAY
 
 
-def _said_times(slot: Slot) -> str:
-    start, end = map(_clock, slot)
-    until = _("次日 %(time)s") % {"time": end} if may_end_in_afternoon(slot) else end
+def _describe_time_slot(slot: Slot) -> str:
+    start, end = map(_format_minute_of_day, slot)
+    until = _("次日 %(time)s") % {"time": end} if is_probable_am_pm_mistake(slot) else end
     return f"{start}–{until}"
 
 
-def said(hours: Hours | None) -> str:
+def describe_opening_hours(hours: OpeningHours | None) -> str:
     """Describe opening hours in the visitor's language."""
     if hours is None:
         return _("开放时间没有登记")
     names = (_("周一"), _("周二"), _("周三"), _("周四"), _("周五"), _("周六"), _("周日"))
     parts, whole_day = [], _("全天")
-    for days, slots in _groups(hours.days):
-        runs = [names[a] if a == b else _("%(a)s至%(b)s") % {"a": names[a], "b": names[b]} for a, b in _runs(days)]
+    for days, slots in _group_days_by_slots(hours.days):
+        runs = [
+            names[a] if a == b else _("%(a)s至%(b)s") % {"a": names[a], "b": names[b]}
+            for a, b in _group_consecutive_days(days)
+        ]
         when = _("每天") if len(days) == len(names) else _("、").join(runs)
-        times = _("、").join(map(_said_times, slots))
+        times = _("、").join(map(_describe_time_slot, slots))
         parts.append(f"{when} {whole_day if slots == ((0, DAY),) else times}")
     if not hours.holidays:
         parts.append(_("节假日休息"))

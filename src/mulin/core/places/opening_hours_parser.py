@@ -11,10 +11,23 @@ from itertools import pairwise
 
 from django.utils.translation import gettext as _
 
-from mulin.core.language import in_english
-from mulin.core.places.opening_hours import DAY, SHORT, Hours, Slot, may_end_in_afternoon, said
+from mulin.core.language import is_english_active
+from mulin.core.places.opening_hours import (
+    DAY,
+    SHORT,
+    OpeningHours,
+    Slot,
+    describe_opening_hours,
+    is_probable_am_pm_mistake,
+)
 from mulin.core.refusals import Refusal
-from mulin.core.typed import HALF, Clock, arabic, parse_clock, refuse
+from mulin.core.typed import (
+    DAY_PART_PATTERN,
+    ParsedTime,
+    build_quoting_refusal,
+    convert_chinese_numerals,
+    match_time_of_day,
+)
 
 NOON, EVENING = DAY // 2, 17 * 60
 LONGEST = 600  # characters; the short form of a week with other hours on every day fits
@@ -47,7 +60,7 @@ _TOKEN = re.compile(
     r"|(?P<whole>24/7|24小时|全天候?|day and night|24 hours)"
     r"|(?P<rest>(?:其余|其他)(?:时间|日子|每天)?)"
     r"|(?P<set>每天|每日|天天|全年无休|全年|(?:法定)?工作日|周末|双休日|every day|daily)"
-    rf"|(?P<half>早餐|晚餐|(?!am|pm|[早晚](?![\d上晨间]))(?:{HALF}))"
+    rf"|(?P<half>早餐|晚餐|(?!am|pm|[早晚](?![\d上晨间]))(?:{DAY_PART_PATTERN}))"
     r"|(?P<next>次日|第二天|next day)"
     r"|(?P<but>除了?)"
     r"|(?P<time>\d{1,2}(?:[:点时.](?:[0-5]\d分?|半|[13]刻)|点|时)?(?: ?[ap]m)"
@@ -69,7 +82,7 @@ class _TwoWays(_Wrong):
     """Raised when a time may be in the morning or in the afternoon."""
 
 
-class _Reader:
+class _HoursParser:
     """The state of parsing opening hours: days that await their times, and times not yet assigned.
 
     The `short_form`, which is stored and which maps use, has a 24-hour clock, so no time is ambiguous.
@@ -77,7 +90,7 @@ class _Reader:
 
     def __init__(self, *, short_form: bool) -> None:
         self.short_form = short_form
-        self.start = Clock(timedelta(), certain=True)  # of the slot that is being read
+        self.start = ParsedTime(timedelta(), certain=True)  # of the slot that is being read
         self.start_has_half = self.pause = False
         self.week: list[set[Slot]] = [set() for _day in range(7)]
         self.named: set[int] = set()  # days that have been spoken of
@@ -111,7 +124,9 @@ class _Reader:
             raise _Wrong
         if not self.short_form:
             adds = adds or (apart and min(slots)[0] >= EVENING)
-            if _overlap(slots) or (known and apart and not adds):  # 每天 8-12，周三 14-17: besides, or instead?
+            if _has_overlapping_slots(slots) or (
+                known and apart and not adds
+            ):  # 每天 8-12，周三 14-17: besides, or instead?
                 raise _Wrong
         if self.daily and not adds:
             days = [day for day in days if day not in self.named] or days
@@ -144,7 +159,7 @@ class _Reader:
     def _apply_trailing_days(self) -> None:
         """Limit hours that were given to all days to the days named after them: 8:00-17:00（周一至周五）."""
         slots = self.week[self.before[0]]
-        if _overlap(slots):  # 9-17，10-16（周末）
+        if _has_overlapping_slots(slots):  # 9-17，10-16（周末）
             raise _Wrong
         self.named -= set(self.before)
         self.week = [set() if day in self.before else self.week[day] for day in range(7)]
@@ -251,7 +266,7 @@ class _Reader:
         if text in _WHOLE:
             self.times += [0, DAY]
             return
-        read = parse_clock(self.half + (f"{text}点" if text.isdigit() and len(text) < 3 else text))
+        read = match_time_of_day(self.half + (f"{text}点" if text.isdigit() and len(text) < 3 else text))
         if read is None:
             raise _TwoWays if self.half else _Wrong
         has_half = bool(self.half) or text.endswith("m")
@@ -262,8 +277,8 @@ class _Reader:
             self.start, self.start_has_half = read, has_half
         self.half, self.next = "", False
 
-    def _resolve_slot_start(self, read: Clock, *, has_half: bool) -> int:
-        minute = _minutes(read)
+    def _resolve_slot_start(self, read: ParsedTime, *, has_half: bool) -> int:
+        minute = _to_minute_of_day(read)
         goes_back = bool(self.times) and minute < self.times[-1]
         if self.short_form or has_half or self.next:
             return minute
@@ -273,8 +288,8 @@ class _Reader:
             raise _TwoWays
         return minute
 
-    def _resolve_slot_end(self, read: Clock, *, has_half: bool) -> int:
-        start, minute = self.times[-1], _minutes(read)
+    def _resolve_slot_end(self, read: ParsedTime, *, has_half: bool) -> int:
+        start, minute = self.times[-1], _to_minute_of_day(read)
         told = self.short_form or has_half or self.next
         if self.start_has_half and not told and 60 <= minute <= start and minute < NOON + 60:
             minute += NOON if start < minute + NOON <= DAY else 0  # 下午2点到5点, 上午8点到1点
@@ -287,31 +302,31 @@ class _Reader:
             raise _Wrong  # longer than a day
         if not told and not read.certain and (self.start_has_half or minute + NOON > start):
             raise _TwoWays  # 9点到5点 ends in the afternoon, 22点到6点 in the morning
-        if not told and may_end_in_afternoon((start, minute + DAY)):
+        if not told and is_probable_am_pm_mistake((start, minute + DAY)):
             raise _TwoWays
         return minute + DAY
 
 
-def _minutes(read: Clock) -> int:
+def _to_minute_of_day(read: ParsedTime) -> int:
     return read.after_midnight // timedelta(minutes=1)
 
 
-def _overlap(slots: Iterable[Slot]) -> bool:
+def _has_overlapping_slots(slots: Iterable[Slot]) -> bool:
     return any(end > start for (_begin, end), (start, _stop) in pairwise(sorted(slots)))
 
 
-def _as_figures(numeral: re.Match[str]) -> str:
+def _numeral_to_digits(numeral: re.Match[str]) -> str:
     if len(numeral[0]) > 1 and not {"十", "零"} & set(numeral[0]):  # 一两点 is no 12点
         raise _Wrong
-    return arabic(numeral[0])
+    return convert_chinese_numerals(numeral[0])
 
 
-def _words(text: str) -> Iterator[tuple[str, str]]:
+def _tokenize_hours(text: str) -> Iterator[tuple[str, str]]:
     if len(text) > LONGEST:
         raise _Wrong
     plain, at = unicodedata.normalize("NFKC", text).lower().translate(_WORDS), 0
     plain = _NUMBERED_DAYS.sub(r"\1周", _IDIOM.sub(r"早\1点到晚\2点", plain))
-    plain = _APART.sub("", _COUNTED.sub(_as_figures, plain))
+    plain = _APART.sub("", _COUNTED.sub(_numeral_to_digits, plain))
     while at < len(plain):
         found = _TOKEN.match(plain, at)
         if found is None:
@@ -321,39 +336,39 @@ def _words(text: str) -> Iterator[tuple[str, str]]:
 
 
 @lru_cache(maxsize=4096)
-def kept(text: str) -> Hours | None:
+def parse_opening_hours(text: str) -> OpeningHours | None:
     """Parse typed or stored opening hours; return None for empty text, which means unknown.
 
     Examples
     --------
-    >>> kept("周一至周五 8点到11点半、下午1点-5点；周六 8:00-12:00，节假日休息").text
+    >>> parse_opening_hours("周一至周五 8点到11点半、下午1点-5点；周六 8:00-12:00，节假日休息").text
     'Mo-Fr 08:00-11:30,13:00-17:00; Sa 08:00-12:00; PH off'
-    >>> kept("每天 8-20 点；周日 9-12 点；周一休息").text
+    >>> parse_opening_hours("每天 8-20 点；周日 9-12 点；周一休息").text
     'Tu-Sa 08:00-20:00; Su 09:00-12:00'
 
     """
     if not text.strip():
         return None
-    reader = _Reader(short_form=_SHORT_FORM.fullmatch(text) is not None)
+    reader = _HoursParser(short_form=_SHORT_FORM.fullmatch(text) is not None)
     try:
-        for kind, word in _words(text):
+        for kind, word in _tokenize_hours(text):
             reader.consume_token(kind, word)
         reader.end()
     except _TwoWays as wrong:
         asked = _("“%(text)s”分不清是上午还是下午。开放时间请按 24 小时写，像 9:00-17:00 这样。")
-        raise refuse(asked, text) from wrong
+        raise build_quoting_refusal(asked, text) from wrong
     except _Wrong as wrong:
         example = _("看不懂“%(text)s”。开放时间请像这样写：周一至周五 8:00-17:00；周六 8:00-12:00。")
-        raise refuse(example, text) from wrong
-    return Hours(tuple(tuple(sorted(slots)) for slots in reader.week), reader.holidays)
+        raise build_quoting_refusal(example, text) from wrong
+    return OpeningHours(tuple(tuple(sorted(slots)) for slots in reader.week), reader.holidays)
 
 
-def retold(text: str) -> str:
+def translate_opening_hours(text: str) -> str:
     """Translate Chinese opening hours for an English reader, leaving text that cannot be parsed unchanged."""
-    if not in_english():
+    if not is_english_active():
         return text
     try:
-        hours = kept(text)
+        hours = parse_opening_hours(text)
     except Refusal:
         return text
-    return said(hours) if hours else text
+    return describe_opening_hours(hours) if hours else text

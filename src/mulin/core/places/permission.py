@@ -7,7 +7,7 @@ from django.http import Http404
 from mulin.core.gate import SYSTEM, Viewer
 
 
-def need_at(by: Viewer, verb: str, path: str) -> None:
+def require_permission_at(by: Viewer, verb: str, path: str) -> None:
     """Raise Http404 unless the actor holds the permission at the place; the system (imports, demo) always does."""
     if by.ref != SYSTEM.ref and not by.can(verb, path):
         raise Http404

@@ -23,8 +23,8 @@ class PlacePolicy:
         return viewer.can("places.edit", row.path)
 
 
-def register() -> None:
+def register_policies() -> None:
     gate.register(Place, PlacePolicy())
-    gate.register(Grid, gate.Public("places.edit"))
-    gate.register(Facility, gate.Public("map.edit"))
-    gate.register(WayEdit, gate.Public("map.edit"))
+    gate.register(Grid, gate.PublicPolicy("places.edit"))
+    gate.register(Facility, gate.PublicPolicy("map.edit"))
+    gate.register(WayEdit, gate.PublicPolicy("map.edit"))

@@ -16,57 +16,57 @@ from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.language import Names, title
+from mulin.core.language import NameTranslator, choose_localized_name
 from mulin.core.places import address
 from mulin.core.places.models import Facility, Kind, Place
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 from mulin.core.refusals import Refusal
-from mulin.core.typed import plain
+from mulin.core.typed import normalize_input
 
 HOTLINE = "12345"  # right as long as the street has entered no number
 COMMUNITIES = (Kind.COMMUNITY, Kind.VILLAGE)
-NAMES = Names("mulin.places-in-english", lambda: Place.objects.exclude(kind__in=[Kind.BUILDING, Kind.DOOR]))
-FACILITY_NAMES = Names("mulin.facilities-in-english", Facility.objects.all)
-HOMES, HOMES_SECONDS = "mulin.communities", 60
+NAMES = NameTranslator("mulin.places-in-english", lambda: Place.objects.exclude(kind__in=[Kind.BUILDING, Kind.DOOR]))
+FACILITY_NAMES = NameTranslator("mulin.facilities-in-english", Facility.objects.all)
+COMMUNITY_CACHE_KEY, COMMUNITY_CACHE_SECONDS = "mulin.communities", 60
 DUTY_KEY = "mulin.duty"
 
 
-def duty_phone(*places: Place | None) -> str:
+def choose_duty_phone(*places: Place | None) -> str:
     """Return the first telephone number among the places, or else the national service hotline 12345."""
     return next((place.phone for place in places if place and place.phone), HOTLINE)
 
 
-def find_duty_phone(place: Place | None) -> str:
+def get_duty_phone(place: Place | None) -> str:
     """Return the place's telephone number, else the sub-district's, else the national service hotline."""
-    return place.phone if place and place.phone else duty_phone(street())
+    return place.phone if place and place.phone else choose_duty_phone(find_subdistrict())
 
 
-def street() -> Place | None:
+def find_subdistrict() -> Place | None:
     """Return the sub-district, of which a database holds one, or None before setup."""
     return Place.objects.filter(kind=Kind.STREET).order_by("pk").first()
 
 
-def communities() -> QuerySet[Place]:
+def list_communities() -> QuerySet[Place]:
     """Return all communities, then all villages, each in the order of their codes."""
     return Place.objects.filter(kind__in=COMMUNITIES).order_by("kind", "path")
 
 
-def places_for(viewer: Viewer, verb: str) -> QuerySet[Place]:
+def list_permitted_places(viewer: Viewer, verb: str) -> QuerySet[Place]:
     """Return the sub-district, communities and villages where the viewer holds the permission, by path."""
     return Place.objects.filter(viewer.build_scope_filter(verb, "path"), kind__in=(Kind.STREET, *COMMUNITIES)).order_by(
         "path"
     )
 
 
-def communities_for(viewer: Viewer, verb: str) -> QuerySet[Place]:
+def list_permitted_communities(viewer: Viewer, verb: str) -> QuerySet[Place]:
     """Return the communities and villages where the viewer holds the permission."""
-    return communities().filter(viewer.build_scope_filter(verb, "path"))
+    return list_communities().filter(viewer.build_scope_filter(verb, "path"))
 
 
-def prefixes(path: str) -> list[str]:
+def list_path_prefixes(path: str) -> list[str]:
     """Return the paths of a place's ancestors and its own, from the sub-district down.
 
-    >>> prefixes("BG/GH/3/")
+    >>> list_path_prefixes("BG/GH/3/")
     ['BG/', 'BG/GH/', 'BG/GH/3/']
     """
     codes = path.strip("/").split("/")
@@ -74,56 +74,56 @@ def prefixes(path: str) -> list[str]:
 
 
 @lru_cache(maxsize=256)  # matching one row of a list asks for the same few paths a dozen times
-def community_path(path: str) -> str:
+def get_community_path(path: str) -> str:
     """Return the path of the community in which a place lies; the sub-district's own path is unchanged.
 
-    >>> community_path("BG/GH/3/201/"), community_path("BG/")
+    >>> get_community_path("BG/GH/3/201/"), get_community_path("BG/")
     ('BG/GH/', 'BG/')
     """
     return "/".join(path.strip("/").split("/")[:2]) + "/"
 
 
-def asked_place(text: str) -> str:
+def clean_public_place_path(text: str) -> str:
     """Return the place path requested for a public list; 404 below community level, so nobody can probe homes."""
     path = text.replace("\x00", "")[:120]
-    if len(path.strip("/").split("/")) > len(community_path(path).strip("/").split("/")):
+    if len(path.strip("/").split("/")) > len(get_community_path(path).strip("/").split("/")):
         raise Http404
     return path
 
 
-def community_of(path: str) -> Place | None:
+def find_community_of_path(path: str) -> Place | None:
     """Return the community or village in which a path lies, or the sub-district for its own path."""
-    return Place.objects.filter(path=community_path(path)).first()
+    return Place.objects.filter(path=get_community_path(path)).first()
 
 
-def _homes(path: str = "") -> dict[str, tuple[str, str, str]]:
+def _get_cached_communities(path: str = "") -> dict[str, tuple[str, str, str]]:
     """Return names and telephones of the sub-district and communities, cached a minute; a new path reloads."""
-    known: dict[str, tuple[str, str, str]] = cache.get(HOMES) or {}
+    known: dict[str, tuple[str, str, str]] = cache.get(COMMUNITY_CACHE_KEY) or {}
     if not known or (path and path not in known):
         rows = Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).order_by("kind", "path")
         known = {row[0]: row[1:] for row in rows.values_list("path", "name", "name_en", "phone")}
-        cache.set(HOMES, known, HOMES_SECONDS)
+        cache.set(COMMUNITY_CACHE_KEY, known, COMMUNITY_CACHE_SECONDS)
     return known
 
 
-def clear_cached_homes() -> None:
+def clear_community_cache() -> None:
     """Clear this process's cached names and telephones of the sub-district and its communities."""
-    cache.delete_many([HOMES, DUTY_KEY])
+    cache.delete_many([COMMUNITY_CACHE_KEY, DUTY_KEY])
 
 
-def community_title(path: str) -> str:
+def get_community_title(path: str) -> str:
     """Return the name of the community in which a path lies, cached for up to a minute."""
-    home = community_path(path)
-    return title(*_homes(home)[home][:2])
+    home = get_community_path(path)
+    return choose_localized_name(*_get_cached_communities(home)[home][:2])
 
 
-def community_phone(path: str) -> str:
+def get_community_phone(path: str) -> str:
     """Return the telephone of the community in which a path lies, or ""; cached for up to a minute."""
-    home = community_path(path)
-    return _homes(home)[home][2]
+    home = get_community_path(path)
+    return _get_cached_communities(home)[home][2]
 
 
-class Home(NamedTuple):
+class CommunitySummary(NamedTuple):
     """The path, code and name of a community or village."""
 
     path: str
@@ -131,53 +131,60 @@ class Home(NamedTuple):
     title: str
 
 
-def homes() -> list[Home]:
+def list_cached_communities() -> list[CommunitySummary]:
     """Return every community, then every village, cached for up to a minute."""
-    return [Home(path, path.split("/")[1], title(*row[:2])) for path, row in _homes().items() if path.count("/") > 1]
+    return [
+        CommunitySummary(path, path.split("/")[1], choose_localized_name(*row[:2]))
+        for path, row in _get_cached_communities().items()
+        if path.count("/") > 1
+    ]
 
 
-def home(code: str) -> Home:
+def get_community_or_404(code: str) -> CommunitySummary:
     """Return the cached summary of the community or village with this code, or raise Http404."""
     for _try in range(2):
-        found = next((one for one in homes() if one.code == code), None)
+        found = next((one for one in list_cached_communities() if one.code == code), None)
         if found:
             return found
-        cache.delete(HOMES)  # it may be new
+        cache.delete(COMMUNITY_CACHE_KEY)  # it may be new
     raise Http404
 
 
-def without_door(place: Place) -> Place:
+def coarsen_to_building(place: Place) -> Place:
     """Return a door's building, or any other place unchanged, so that the result may be shown publicly."""
     return place.parent if place.kind == Kind.DOOR and place.parent else place
 
 
-def ancestors(place: Place) -> list[Place]:
+def list_place_ancestors(place: Place) -> list[Place]:
     """Return a place's ancestors, from the sub-district down to its parent."""
-    return list(Place.objects.filter(path__in=prefixes(place.path)[:-1]).order_by("path"))
+    return list(Place.objects.filter(path__in=list_path_prefixes(place.path)[:-1]).order_by("path"))
 
 
-def full_address(place: Place) -> str:
+def format_full_address(place: Place) -> str:
     """Return a place's address from its community down, omitting a name that the next one repeats.
 
     A door bears the name of its building (`3幢201`): community and door are its address.
     """
-    names = [step.title for step in [*ancestors(place)[1:], place]]
-    said = [name for name, below in pairwise(names) if not name_key(below).startswith(name_key(name))]
+    names = [step.title for step in [*list_place_ancestors(place)[1:], place]]
+    said = [name for name, below in pairwise(names) if not build_name_key(below).startswith(build_name_key(name))]
     return " ".join([*said, names[-1]])
 
 
-def search(text: str, *, viewer: Viewer, within: str = "") -> QuerySet[Place]:
+def search_places(text: str, *, viewer: Viewer, within: str = "") -> QuerySet[Place]:
     """Return the visible places whose normalised name contains the text, or which it names as an address."""
-    key = name_key(text)
+    key = build_name_key(text)
     if not key:
         return Place.objects.none()
-    found, written = Q(name_key__contains=key) | Q(name_en__icontains=plain(text)), address.parse(text)
+    found, written = (
+        Q(name_key__contains=key) | Q(name_en__icontains=normalize_input(text)),
+        address.parse_address(text),
+    )
     if written:
-        found |= Q(pk__in=[place.pk for place in written_at(within, written)])
-    return gate.visible(Place.objects.filter(found, path__startswith=within), viewer, "search").order_by("path")
+        found |= Q(pk__in=[place.pk for place in find_places_matching_address(within, written)])
+    return gate.filter_visible(Place.objects.filter(found, path__startswith=within), viewer, "search").order_by("path")
 
 
-def a_door_begins(key: str) -> bool:
+def has_door_with_prefix(key: str) -> bool:
     """Return whether any door's name begins with the key; SQLite gets a range, as `LIKE` uses no index there."""
     doors = Place.objects.filter(kind=Kind.DOOR)
     if connection.vendor == "sqlite":
@@ -185,110 +192,118 @@ def a_door_begins(key: str) -> bool:
     return doors.filter(name_key__startswith=key).exists()
 
 
-def buildings(within: str, written: address.Address) -> list[Place]:
+def find_matching_buildings(within: str, written: address.Address) -> list[Place]:
     """Return the buildings with an address's number below a path, narrowed by its compound if it names one."""
     rows = Place.objects.filter(path__startswith=within, kind=Kind.BUILDING, code=written.building)
     found = list(rows.select_related("parent__parent__parent").order_by("path"))
     if written.compound:
-        found = [row for row in found if address.lies_in(written.compound, names_above(row))]
+        found = [row for row in found if address.matches_ancestor_names(written.compound, list_ancestor_name_keys(row))]
         # 桂花园 also fits 桂花园二期, but means the estate of exactly that name if there is one.
         found = [row for row in found if row.parent and written.compound.endswith(row.parent.name_key)] or found
     return found
 
 
-def names_above(place: Place) -> list[str]:
+def list_ancestor_name_keys(place: Place) -> list[str]:
     """Return the normalised Chinese and English names of a place's ancestors."""
     names, above = [], place.parent
     while above is not None:
-        names += [above.name_key, name_key(above.name_en)]
+        names += [above.name_key, build_name_key(above.name_en)]
         above = above.parent
     return names
 
 
-def written_at(within: str, written: address.Address) -> list[Place]:
+def find_places_matching_address(within: str, written: address.Address) -> list[Place]:
     """Return every building or door that a parsed address may mean."""
-    houses = buildings(within, written)
+    houses = find_matching_buildings(within, written)
     if not written.door:
         return houses
-    return list(Place.objects.filter(with_code(written), parent__in=houses, kind=Kind.DOOR).order_by("path"))
+    return list(
+        Place.objects.filter(build_door_code_filter(written), parent__in=houses, kind=Kind.DOOR).order_by("path")
+    )
 
 
-def with_code(written: address.Address) -> Q:
+def build_door_code_filter(written: address.Address) -> Q:
     """Return a Q for the doors an address may mean: with its entrance, without one, or with any if none is given."""
     wanted = Q(code=written.code) | Q(code=written.door)
     return wanted if written.unit else wanted | Q(code__endswith=f"-{written.door}")
 
 
-def doors(building: Place, written: address.Address) -> list[Place]:
+def find_matching_doors(building: Place, written: address.Address) -> list[Place]:
     """Return a building's doors that an address may mean: the exact code, else without or with any entrance."""
-    found = list(Place.objects.filter(with_code(written), parent=building, kind=Kind.DOOR).order_by("path"))
-    return [row for row in found if row.code == written.code] or (found if address.has_entrances(building.name) else [])
+    found = list(
+        Place.objects.filter(build_door_code_filter(written), parent=building, kind=Kind.DOOR).order_by("path")
+    )
+    return [row for row in found if row.code == written.code] or (
+        found if address.has_numbered_entrances(building.name) else []
+    )
 
 
-def _called(within: str, text: str) -> Place | None:
+def _find_place_by_name(within: str, text: str) -> Place | None:
     """Return the one place with this name (`桂花楼201`), optionally preceded by its ancestors' names, or None."""
-    key = name_key(plain(text), address.LONGEST)
+    key = build_name_key(normalize_input(text), address.LONGEST)
     wanted = Q(name_key__in=[key[start:] for start in range(len(key))]) | ~Q(name_en="")
     rows = Place.objects.filter(wanted, path__below=within).exclude(path=within)
     found: dict[int, list[Place]] = {}
     for row in rows.select_related("parent__parent__parent"):
-        for name in {row.name_key, name_key(row.name_en)} - {""}:
-            if key.endswith(name) and address.lies_in(key.removesuffix(name), names_above(row)):
+        for name in {row.name_key, build_name_key(row.name_en)} - {""}:
+            if key.endswith(name) and address.matches_ancestor_names(
+                key.removesuffix(name), list_ancestor_name_keys(row)
+            ):
                 found.setdefault(len(name), []).append(row)
     longest = found[max(found)] if found else []
     return longest[0] if len(longest) == 1 else None
 
 
-def _houses(within: str, text: str) -> tuple[list[Place], address.Address | None]:
+def _find_candidate_buildings(within: str, text: str) -> tuple[list[Place], address.Address | None]:
     """Return the buildings that a text may mean, by number or by name, and the parsed address."""
-    written = address.parse(text)
-    houses = buildings(within, written) if written else []
+    written = address.parse_address(text)
+    houses = find_matching_buildings(within, written) if written else []
     if houses:
-        return [house for house in houses if address.is_same_kind(text, house.name)] or houses, written
-    named = _called(within, text)
+        return [house for house in houses if address.matches_building_type(text, house.name)] or houses, written
+    named = _find_place_by_name(within, text)
     if named and named.kind == Kind.BUILDING:
         return [named], address.Address(named.code)
     if named and named.kind == Kind.DOOR and named.parent:
         unit, _dash, number = named.code.rpartition("-")
         return [named.parent], address.Address(named.parent.code, number, unit)
-    house = _called(within, written.compound) if written and written.compound else None
+    house = _find_place_by_name(within, written.compound) if written and written.compound else None
     if written and house and house.kind == Kind.BUILDING:
         return [house], written.reinterpret_as_named_building(house.code)
     return [], written
 
 
-def by_address(within: str, text: str) -> Place | None:
+def find_place_by_address(within: str, text: str) -> Place | None:
     """Return the building or door at a typed address (`3-201`, `3幢201`, `六组1号`) below a community's path.
 
     A compound or hamlet is found by its name. Returns None if the text is no address, if there is no such
     place, or if several match (the same number in two compounds or entrances): then more must be written.
     """
-    if address.parse(text) is None:
-        return _called(within, text)
-    houses, written = _houses(within, text)
+    if address.parse_address(text) is None:
+        return _find_place_by_name(within, text)
+    houses, written = _find_candidate_buildings(within, text)
     if written is None or not houses:
-        return _called(within, text)
+        return _find_place_by_name(within, text)
     if len(houses) > 1:
         return None
     if not written.door:
         return houses[0]
-    found = doors(houses[0], written)
+    found = find_matching_doors(houses[0], written)
     return found[0] if len(found) == 1 else None
 
 
-def unknown_compound(written: address.Address) -> str:
+def describe_unknown_compound(written: address.Address) -> str:
     """Return the error message for an address whose building number exists, but not in the named compound."""
     said = _("看不懂门牌：%(n)s 幢（组）是有的，但不在“%(where)s”。请核对，或者去掉前面这几个字。")
     return said % {"n": written.building, "where": written.compound[-20:]}
 
 
-def read_address(within: str, text: str) -> tuple[Place, address.Address]:
+def resolve_address(within: str, text: str) -> tuple[Place, address.Address]:
     """Return the building of a typed address and the parsed address, or raise a refusal that says what is wrong."""
-    houses, written = _houses(within, text)
+    houses, written = _find_candidate_buildings(within, text)
     if written is None:
         raise Refusal(_("看不懂这个门牌。请像 3-201 这样写：3 幢 201 室。"))
-    if not houses and written.compound and buildings(within, replace(written, compound="")):
-        raise Refusal(unknown_compound(written))
+    if not houses and written.compound and find_matching_buildings(within, replace(written, compound="")):
+        raise Refusal(describe_unknown_compound(written))
     if not houses:
         raise Refusal(_("这里没有 %(building)s 幢（组），请核对门牌。") % {"building": written.building})
     if len(houses) > 1:
@@ -296,15 +311,15 @@ def read_address(within: str, text: str) -> tuple[Place, address.Address]:
     return houses[0], written
 
 
-def point_of_door(within: str, text: str) -> tuple[int, int]:
+def geocode_address(within: str, text: str) -> tuple[int, int]:
     """Return the longitude and latitude of a typed address's building, or raise a refusal."""
-    house, _written = read_address(within, text)
+    house, _written = resolve_address(within, text)
     if house.lon_e7 is None or house.lat_e7 is None:
         raise Refusal(_("这幢楼还不在地图上，请写经度和纬度。"))
     return house.lon_e7, house.lat_e7
 
 
-def in_villages(column: str) -> Q:
+def build_village_filter(column: str) -> Q:
     """Return a Q for rows whose place path in the column lies in a village."""
     found = Q(pk__in=[])
     for path in Place.objects.filter(kind=Kind.VILLAGE).values_list("path", flat=True):

@@ -13,16 +13,16 @@ POINT = ("纬度（WGS-84）", "经度（WGS-84）")  # so that nobody is asked 
 COMPOUNDS = (Kind.COMPOUND, Kind.HAMLET)
 
 
-def place_table(rows: QuerySet[Place]) -> Iterator[tuple[object, ...]]:
+def build_place_table(rows: QuerySet[Place]) -> Iterator[tuple[object, ...]]:
     """Yield the headings and rows of a place export, parents before children as the import needs."""
     yield "类别", "代号", "名称", "上级", "英文名", "电话", *POINT
     for row in rows.defer("shape").order_by("path").iterator(chunk_size=2000):
         above = row.path.rstrip("/").rpartition("/")[0]
-        point = geometry.degrees(row.lat_e7), geometry.degrees(row.lon_e7)
+        point = geometry.format_degrees(row.lat_e7), geometry.format_degrees(row.lon_e7)
         yield row.get_kind_display(), row.code, row.name, above, row.name_en, row.phone, *point
 
 
-class Doors:
+class HomeAddressFormatter:
     """A formatter of home addresses that can be imported again: 桂花新村3幢201, without the community's name."""
 
     def __init__(self) -> None:

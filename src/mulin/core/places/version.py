@@ -10,7 +10,7 @@ from django.db.models import Model
 from mulin import canon
 
 
-def fingerprint(row: Model, *fields: str) -> str:
+def compute_row_fingerprint(row: Model, *fields: str) -> str:
     """Return a short hash of the current values of a row's fields; equal content gives an equal hash."""
     values: list[Any] = [getattr(row, name) for name in fields]
     text = canon.dumps([None if value is None else str(value) for value in values])

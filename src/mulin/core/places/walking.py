@@ -1,6 +1,6 @@
 """The walking network, buildings and facilities as the engine's arrays, built once per version of the map.
 
-Code that changes ways, edits, needs, facilities or a building's location calls `changed()` in the same
+Code that changes ways, edits, needs, facilities or a building's location calls `invalidate_walking_map()` in the same
 transaction. A page queries only the version, and finds everything else in its process's memory.
 """
 
@@ -20,21 +20,21 @@ import numpy as np
 from django.db.models import Q
 
 from mulin.core.places.models import EditKind, Facility, Kind, MapVersion, Need, Place, Survey, WayEdit
-from mulin.core.places.opening_hours_parser import kept
-from mulin.core.places.queries import community_path
-from mulin.core.records.days import local_day
+from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.days import to_local_date
 from mulin.engines import reach
 
 NAMES, HOURS = "names", "hours"
-ANSWERS = 24  # worked out of one version: paces and hours of the day
-KEPT = 6  # days in memory: today, and those it is compared with
+MAX_CACHED_RESULTS = 24  # worked out of one version: paces and hours of the day
+MAX_CACHED_DAYS = 6  # days in memory: today, and those it is compared with
 
 
 K = TypeVar("K")
 T = TypeVar("T")
 
 
-def pack(raw: reach.RawWays) -> bytes:
+def serialize_walking_network(raw: reach.RawWays) -> bytes:
     """Serialise a walking network's arrays for storing in a `Survey`."""
     texts = {NAMES: list(raw.names), HOURS: {str(point): slots for point, slots in (raw.hours or {}).items()}}
     arrays = {one.name: getattr(raw, one.name) for one in fields(reach.RawWays) if one.name not in {NAMES, HOURS}}
@@ -44,7 +44,7 @@ def pack(raw: reach.RawWays) -> bytes:
     return out.getvalue()
 
 
-def unpack(data: bytes) -> reach.RawWays:
+def deserialize_walking_network(data: bytes) -> reach.RawWays:
     """Load a walking network's arrays from the bytes of a `Survey`."""
     with np.load(io.BytesIO(data), allow_pickle=False) as arrays:
         found: dict[str, Any] = {name: arrays[name] for name in arrays.files}
@@ -53,25 +53,25 @@ def unpack(data: bytes) -> reach.RawWays:
     return reach.RawWays(**found, names=tuple(texts[NAMES]), hours=hours or None)
 
 
-def on(day: date) -> Q:
+def build_in_force_filter(day: date) -> Q:
     """Return a Q for rows that are in force on a day, by `starts_on` and `ends_on`."""
     return Q(starts_on__lte=day) & (Q(ends_on=None) | Q(ends_on__gte=day))
 
 
-def as_edit(row: WayEdit) -> reach.Edit:
+def convert_way_edit(row: WayEdit) -> reach.Edit:
     """Convert a stored correction of the walking network to the engine's type."""
     points = tuple((lon, lat) for lon, lat in json.loads(row.points))
     if row.kind == EditKind.PATH:
         flags = reach.Way.FOOTPATH | (reach.Way.STEPS if row.steps else 0)
         return reach.Path(points, int(flags), row.name)
     if row.kind == EditKind.GATE:
-        hours = kept(row.hours)
+        hours = parse_opening_hours(row.hours)
         return reach.Gate(points[0], hours.week if hours else ())
     return reach.Ramp(points[0]) if row.kind == EditKind.RAMP else reach.Closed(points[0])
 
 
 @dataclass(frozen=True)
-class Ways:
+class WalkingNetwork:
     """The walking network, the paths of the mapped buildings, and where each joins the network."""
 
     net: reach.Network
@@ -85,7 +85,7 @@ class Ways:
 
 
 @dataclass(frozen=True)
-class Ground:
+class WalkingMap:
     """The walking network with its buildings and facilities, as of one day.
 
     `facilities` and `places` are parallel; `edits` are those whose outcomes are in `net.outcomes`.
@@ -98,7 +98,7 @@ class Ground:
     source: str
     edits: tuple[WayEdit, ...]
     needs: tuple[Need, ...]
-    ways: Ways
+    ways: WalkingNetwork
     facilities: tuple[Facility, ...]
     places: reach.Snap
     unplaced: tuple[Facility, ...] = ()
@@ -108,7 +108,7 @@ class Ground:
         """Compute a result for this map once per key, evicting the oldest when there are many."""
         with _lock:
             if key not in self._made:
-                keep(self._made, key, make(), ANSWERS)
+                store_in_bounded_cache(self._made, key, make(), MAX_CACHED_RESULTS)
             found: T = self._made[key]
             return found
 
@@ -134,48 +134,48 @@ class Ground:
 
     def list_unmapped_facilities(self, path: str) -> list[Facility]:
         """Return the facilities of a place's community that lack coordinates; any of them may be the nearest."""
-        return [row for row in self.unplaced if row.place_path.startswith(community_path(path))]
+        return [row for row in self.unplaced if row.place_path.startswith(get_community_path(path))]
 
     def is_connected(self, path: str) -> bool:
         """Return whether walks from a building can be measured: it is on the map, and a way passes near it."""
         return path in self.number and bool(self.doors.edge[self.number[path]] >= 0)
 
 
-_known: dict[tuple[str, date], Ground | None] = {}
-_ways: dict[tuple[str, tuple[int, ...]], Ways] = {}
+_cached_maps: dict[tuple[str, date], WalkingMap | None] = {}
+_cached_networks: dict[tuple[str, tuple[int, ...]], WalkingNetwork] = {}
 _lock = RLock()
 
 
-def changed() -> None:
+def invalidate_walking_map() -> None:
     """Change the map's version, so that every process rebuilds its arrays."""
     token = str(uuid.uuid4())
     if not MapVersion.objects.update(token=token):
         MapVersion.objects.create(token=token)
 
 
-def ways_known() -> bool:
+def has_walking_network() -> bool:
     """Return whether a walking network has been imported; without one no walking time is known."""
     return Survey.objects.exists()
 
 
-def ground(now: datetime, *, day: date | None = None) -> Ground | None:
+def load_walking_map(now: datetime, *, day: date | None = None) -> WalkingMap | None:
     """Return the walking map of today or `day`, or None without a network; one query if it is cached."""
     version = MapVersion.objects.values_list("token", flat=True).first() or ""
-    key = (version, day or local_day(now))
+    key = (version, day or to_local_date(now))
     with _lock:  # two pages that come together make it once
-        if key not in _known:
-            keep(_known, key, _load(*key), KEPT)
-        return _known[key]
+        if key not in _cached_maps:
+            store_in_bounded_cache(_cached_maps, key, _build_walking_map(*key), MAX_CACHED_DAYS)
+        return _cached_maps[key]
 
 
-def edited(known: Ground, edit: reach.Edit) -> Ground:
+def preview_way_edit(known: WalkingMap, edit: reach.Edit) -> WalkingMap:
     """Return the walking map as it would be with one more edit; its network reports only that edit's outcome."""
     net = reach.build(known.net.raw, [edit])
     doors, places = (reach.snap(net, points.lon7, points.lat7) for points in (known.doors, known.places))
-    return replace(known, edits=(), ways=Ways(net, known.buildings, doors), places=places, _made={})
+    return replace(known, edits=(), ways=WalkingNetwork(net, known.buildings, doors), places=places, _made={})
 
 
-def keep(known: dict[K, T], key: K, found: T, most: int) -> T:
+def store_in_bounded_cache(known: dict[K, T], key: K, found: T, most: int) -> T:
     """Store a value in a dict cache of at most `most` items, evicting the oldest, and return the value."""
     while len(known) >= most:
         known.pop(next(iter(known)))
@@ -183,32 +183,36 @@ def keep(known: dict[K, T], key: K, found: T, most: int) -> T:
     return found
 
 
-def _located(net: reach.Network, rows: Iterable[Any]) -> tuple[list[Any], reach.Snap]:
+def _snap_rows_to_network(net: reach.Network, rows: Iterable[Any]) -> tuple[list[Any], reach.Snap]:
     found = list(rows)
     lon7, lat7 = (np.array([getattr(row, axis) for row in found], np.int64) for axis in ("lon_e7", "lat_e7"))
     return found, reach.snap(net, lon7, lat7)
 
 
-def _walked(version: str, survey: int, edits: tuple[WayEdit, ...]) -> Ways:
+def _get_or_build_network(version: str, survey: int, edits: tuple[WayEdit, ...]) -> WalkingNetwork:
     """Return the network with its buildings, shared by days with the same edits; it changes less than facilities."""
     key = (version, tuple(row.pk for row in edits))
-    if key in _ways:
-        return _ways[key]
-    raw = unpack(bytes(Survey.objects.values_list("data", flat=True).get(pk=survey)))
-    net = reach.build(raw, [as_edit(row) for row in edits])
+    if key in _cached_networks:
+        return _cached_networks[key]
+    raw = deserialize_walking_network(bytes(Survey.objects.values_list("data", flat=True).get(pk=survey)))
+    net = reach.build(raw, [convert_way_edit(row) for row in edits])
     houses = Place.objects.filter(kind=Kind.BUILDING, lat_e7__isnull=False).order_by("path")
-    buildings, doors = _located(net, houses.only("path", "lon_e7", "lat_e7"))
-    return keep(_ways, key, Ways(net, tuple(row.path for row in buildings), doors), KEPT)
+    buildings, doors = _snap_rows_to_network(net, houses.only("path", "lon_e7", "lat_e7"))
+    return store_in_bounded_cache(
+        _cached_networks, key, WalkingNetwork(net, tuple(row.path for row in buildings), doors), MAX_CACHED_DAYS
+    )
 
 
-def _load(version: str, day: date) -> Ground | None:
+def _build_walking_map(version: str, day: date) -> WalkingMap | None:
     survey = Survey.objects.defer("data").order_by("-pk").first()
     if survey is None:
         return None
-    edits = tuple(WayEdit.objects.filter(on(day)).order_by("pk"))
-    ways = _walked(version, survey.pk, edits)
-    rows = list(Facility.objects.filter(on(day)).order_by("pk"))
-    facilities, places = _located(ways.net, (row for row in rows if row.point))
+    edits = tuple(WayEdit.objects.filter(build_in_force_filter(day)).order_by("pk"))
+    ways = _get_or_build_network(version, survey.pk, edits)
+    rows = list(Facility.objects.filter(build_in_force_filter(day)).order_by("pk"))
+    facilities, places = _snap_rows_to_network(ways.net, (row for row in rows if row.point))
     unplaced = tuple(row for row in rows if not row.point)
-    needs = tuple(Need.objects.filter(on(day)).order_by("order", "pk"))
-    return Ground(version, day, survey.credit, survey.source, edits, needs, ways, tuple(facilities), places, unplaced)
+    needs = tuple(Need.objects.filter(build_in_force_filter(day)).order_by("order", "pk"))
+    return WalkingMap(
+        version, day, survey.credit, survey.source, edits, needs, ways, tuple(facilities), places, unplaced
+    )

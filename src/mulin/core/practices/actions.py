@@ -7,60 +7,62 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.places.acts import acts_of
+from mulin.core.places.acts import write_place_entries
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.permission import need_at
+from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.practices import state
-from mulin.core.practices.registry import Practice, find_practice, list_practices
-from mulin.core.records.writing import Line
+from mulin.core.practices.registry import Practice, find_feature, list_switchable_features
+from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 
 KIND, VERB = "practices", "places.edit"
 
 
-def list_affected(practice: Practice, *, on: bool) -> list[Practice]:
+def list_affected_features(practice: Practice, *, on: bool) -> list[Practice]:
     """Return a feature with the one it requires or, when switching off, with those that require it."""
     others = (
-        one for one in list_practices() if (practice.requires == one.code if on else one.requires == practice.code)
+        one
+        for one in list_switchable_features()
+        if (practice.requires == one.code if on else one.requires == practice.code)
     )
     return [practice, *others]
 
 
-def switch_practice(*, code: str, place: Place, on: bool, by: Viewer, now: datetime) -> None:
+def switch_feature(*, code: str, place: Place, on: bool, by: Viewer, now: datetime) -> None:
     """Switch a feature on or off for one community, or for the sub-district with all its communities."""
-    need_at(by, VERB, place.path)
-    practice = find_practice(code)
+    require_permission_at(by, VERB, place.path)
+    practice = find_feature(code)
     if practice is None or practice.always or place.kind not in (Kind.STREET, *COMMUNITIES):
         raise Refusal(_("这项功能不能在这里启用或停用。"))
-    switches = state.load_switches()
+    switches = state.load_feature_switches()
     is_on = switches.is_on if on else switches.is_on_within
     codes = [
         one.code
-        for one in list_affected(practice, on=on)
+        for one in list_affected_features(practice, on=on)
         if is_on(one.code, place.path) != on
         or any(
             set_to != on and path.startswith(place.path) for path, set_to in switches.settings.get(one.code, {}).items()
         )
     ]
     if codes:
-        _record(codes, place, on=on, by=by, now=now)
+        _record_feature_switch(codes, place, on=on, by=by, now=now)
 
 
-def start_small(*, street: Place, now: datetime) -> None:
+def disable_optional_features(*, street: Place, now: datetime) -> None:
     """Switch off every feature except reports, residents and notices, for a new installation."""
-    codes = [one.code for one in list_practices() if not (one.always or one.at_start)]
-    _record(codes, street, on=False, by=SYSTEM, now=now)
+    codes = [one.code for one in list_switchable_features() if not (one.always or one.at_start)]
+    _record_feature_switch(codes, street, on=False, by=SYSTEM, now=now)
 
 
-def _record(codes: list[str], place: Place, *, on: bool, by: Viewer, now: datetime) -> None:
-    with acts_of(place.path.partition("/")[0] + "/", kind=KIND, title="功能开关", by=by, now=now) as acts:
+def _record_feature_switch(codes: list[str], place: Place, *, on: bool, by: Viewer, now: datetime) -> None:
+    with write_place_entries(place.path.partition("/")[0] + "/", kind=KIND, title="功能开关", by=by, now=now) as acts:
         acts.add_entry(state.ON if on else state.OFF, practices=[*codes], place=place.path)
-        state.announce_change()
+        state.broadcast_switch_change()
 
 
-def describe_entry(line: Line) -> tuple[str, str]:
+def describe_switch_entry(line: EntryData) -> tuple[str, str]:
     """Return the register's sentence for an entry that switched features; it has no detail text."""
-    titles = (str(one.title) for one in list_practices() if one.code in line.payload["practices"])
+    titles = (str(one.title) for one in list_switchable_features() if one.code in line.payload["practices"])
     sentence = _("启用了功能：%(names)s") if line.verb == state.ON else _("停用了功能：%(names)s")
     return sentence % {"names": _("、").join(titles)}, ""

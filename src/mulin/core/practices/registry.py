@@ -48,21 +48,21 @@ def register(*added: Practice) -> None:
     """Register switchable features, replacing any of the same code."""
     for practice in added:
         _PRACTICES.add(practice.code, practice)
-    find_owner.cache_clear()
+    find_owning_feature.cache_clear()
 
 
-def list_practices() -> list[Practice]:
+def list_switchable_features() -> list[Practice]:
     """Return every switchable feature, in order of registration."""
     return list(_PRACTICES.values())
 
 
-def find_practice(code: str) -> Practice | None:
+def find_feature(code: str) -> Practice | None:
     """Return the switchable feature with this code, or None."""
     return _PRACTICES.get(code)
 
 
 @cache
-def find_owner(name: str) -> Practice | None:
+def find_owning_feature(name: str) -> Practice | None:
     """Return the feature to which a URL name, a task type or a search section belongs, or None."""
     claims = [(len(start), one) for one in _PRACTICES.values() for start in one.names if name.startswith(start)]
     return max(claims, key=lambda claim: claim[0])[1] if claims else None

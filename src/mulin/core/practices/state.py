@@ -19,9 +19,9 @@ from django.db import connection, transaction
 from django.http import HttpRequest
 from django.urls import Resolver404, resolve
 
-from mulin.core.gate import PASSER_BY, Viewer
-from mulin.core.practices.registry import find_owner
-from mulin.core.records.days import local_day
+from mulin.core.gate import ANONYMOUS, Viewer
+from mulin.core.practices.registry import find_owning_feature
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 
 ON, OFF = "practices.on", "practices.off"
@@ -29,7 +29,7 @@ SECONDS = 60.0  # in case a process died between its commit and its signal
 
 
 @dataclass(frozen=True)
-class Switches:
+class FeatureSwitches:
     """The setting, by place path, of each feature that was ever switched.
 
     `seq` is that of the last entry. `begun` has the day on which a practice came on at a place where it was off.
@@ -57,7 +57,7 @@ class Switches:
 
     def is_enabled_for(self, name: str, viewer: Viewer, path: str = "") -> bool:
         """Return whether a page, task type or search section is on at the place, or else at any of the viewer's."""
-        owner = find_owner(name) if self.settings else None
+        owner = find_owning_feature(name) if self.settings else None
         if owner is None:
             return True
         paths = {path} if path else {grant.path for grant in viewer.grants} or {viewer.home}
@@ -78,7 +78,7 @@ class Switches:
 
     def should_show_link(self, href: str, request: HttpRequest | None, path: str = "") -> bool:
         """Return whether to show a link on the requested page; switched-off pages still link to each other."""
-        viewer = getattr(request, "viewer", PASSER_BY)
+        viewer = getattr(request, "viewer", ANONYMOUS)
         return self.is_url_enabled(href, viewer, path) or bool(
             request and not self.is_url_enabled(request.path, viewer)
         )
@@ -90,10 +90,10 @@ class Switches:
 
 
 @dataclass
-class _Memory:
+class _SwitchCache:
     """The feature switches that one process has cached, with their version and expiry."""
 
-    switches: Switches = field(default_factory=Switches)
+    switches: FeatureSwitches = field(default_factory=FeatureSwitches)
     version: int = -1
     until: float = 0.0
     notified: int = 0
@@ -103,12 +103,12 @@ class _Memory:
         self.notified += 1
 
 
-_memory = _Memory()
+_memory = _SwitchCache()
 
 
-def load_switches() -> Switches:
+def load_feature_switches() -> FeatureSwitches:
     """Replay the register's switch entries; a setting for the street replaces those of its communities."""
-    found, last = Switches(), 0
+    found, last = FeatureSwitches(), 0
     entries = Entry.objects.filter(verb__in=(ON, OFF)).order_by("seq")
     for seq, verb, at, text in entries.values_list("seq", "verb", "at", "payload"):
         facts, last = json.loads(text), seq
@@ -118,7 +118,7 @@ def load_switches() -> Switches:
             if verb == ON:
                 reached = {place, *(path for path in (*before, *found.begun.get(code, ())) if path.startswith(place))}
                 days = {
-                    path: found.get_enabled_since(code, path) if found.is_on(code, path) else local_day(at)
+                    path: found.get_enabled_since(code, path) if found.is_on(code, path) else to_local_date(at)
                     for path in reached
                 }
                 found.begun.setdefault(code, {}).update(days)
@@ -127,36 +127,36 @@ def load_switches() -> Switches:
     return replace(found, seq=last)
 
 
-def get_switches() -> Switches:
+def get_feature_switches() -> FeatureSwitches:
     """Return the cached feature switches, reloading them after a change and once a minute."""
-    version = _read_version()
+    version = _read_switch_version()
     if version != _memory.version or time.monotonic() > _memory.until:
-        _memory.switches, _memory.version, _memory.until = load_switches(), version, time.monotonic() + SECONDS
+        _memory.switches, _memory.version, _memory.until = load_feature_switches(), version, time.monotonic() + SECONDS
     return _memory.switches
 
 
-def announce_change() -> None:
+def broadcast_switch_change() -> None:
     """Make every process reload the feature switches once this transaction commits."""
     _memory.until = 0.0
     if connection.vendor == "sqlite":
-        transaction.on_commit(_extend_stamp, robust=True)
+        transaction.on_commit(_bump_version_file, robust=True)
     else:
         with connection.cursor() as cursor:
             cursor.execute("NOTIFY mulin_practices")
 
 
-def _find_stamp() -> Path:
+def _get_version_file() -> Path:
     return Path(f"{connection.settings_dict['NAME']}-practices")
 
 
-def _extend_stamp() -> None:
-    with _find_stamp().open("ab") as stamp:
+def _bump_version_file() -> None:
+    with _get_version_file().open("ab") as stamp:
         stamp.write(b".")
 
 
-def _read_version() -> int:
+def _read_switch_version() -> int:
     if connection.vendor == "sqlite":
-        stamp = _find_stamp()
+        stamp = _get_version_file()
         return stamp.stat().st_size if stamp.exists() else 0
     if not connection.in_atomic_block:
         # The first cursor of a request runs Django's health check, whose answer brings the waiting notifications.

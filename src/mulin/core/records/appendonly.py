@@ -22,11 +22,11 @@ from mulin.core.registry import Registry
 
 MESSAGE = "the register only grows"
 _protected: Registry[type[models.Model], str] = Registry()  # model -> its table
-_gone: Registry[str, str] = Registry()  # table -> table of its tombstones
+_tombstone_tables: Registry[str, str] = Registry()  # table -> table of its tombstones
 
 
 @dataclass(frozen=True)
-class Locks:
+class CustomTriggers:
     """The SQL, by database vendor, that creates and drops an append-only table's own triggers."""
 
     table: str
@@ -34,38 +34,38 @@ class Locks:
     take: Callable[[str], list[str]]
 
 
-_brought: Registry[str, Locks] = Registry()
+_custom_triggers: Registry[str, CustomTriggers] = Registry()
 
 
-def register_custom_triggers(locks: Locks) -> None:
+def register_custom_triggers(locks: CustomTriggers) -> None:
     """Register an append-only table that has triggers of its own."""
-    _brought.add(locks.table, locks)
+    _custom_triggers.add(locks.table, locks)
 
 
 def register_append_only_model(model: type[models.Model], *, gone: type[models.Model] | None = None) -> None:
     """Register a model whose rows are never updated, and deleted only if a tombstone of `gone` covers them."""
     _protected.add(model, model._meta.db_table)  # noqa: SLF001 - Django's documented options
     if gone is not None:
-        _gone.add(_protected[model], gone._meta.db_table)  # noqa: SLF001 - Django's documented options
+        _tombstone_tables.add(_protected[model], gone._meta.db_table)  # noqa: SLF001 - Django's documented options
 
 
-def _plain() -> list[str]:
+def _list_standard_tables() -> list[str]:
     return list(_protected.values())
 
 
-def tables() -> list[str]:
-    return [*_plain(), *_brought]
+def list_append_only_tables() -> list[str]:
+    return [*_list_standard_tables(), *_custom_triggers]
 
 
-def _stands_for(table: str) -> str:
+def _build_tombstone_condition(table: str) -> str:
     """Return the SQL condition that a tombstone covers the old row, or "" for a table without tombstones."""
-    tombs = _gone.get(table)
+    tombs = _tombstone_tables.get(table)
     return f"EXISTS (SELECT 1 FROM {tombs} t WHERE OLD.id BETWEEN t.first_id AND t.last_id)" if tombs else ""  # noqa: S608
 
 
-def _let_go(table: str) -> list[str]:
+def _build_tombstone_trigger_sql(table: str) -> list[str]:
     """Return the SQL that replaces the standard trigger by one that allows deleting tombstoned rows."""
-    stands = _stands_for(table)
+    stands = _build_tombstone_condition(table)
     return [
         (
             f"CREATE OR REPLACE FUNCTION {table}_only_grows() RETURNS trigger LANGUAGE plpgsql AS "
@@ -80,8 +80,8 @@ def _let_go(table: str) -> list[str]:
     ]
 
 
-def _statements(connection: BaseDatabaseWrapper, table: str) -> list[str]:
-    stands = _stands_for(table)
+def _build_trigger_sql(connection: BaseDatabaseWrapper, table: str) -> list[str]:
+    stands = _build_tombstone_condition(table)
     if connection.vendor == "sqlite":
         conditions = {"UPDATE": "", "DELETE": f"WHEN NOT {stands} " if stands else ""}
         drop = [f"DROP TRIGGER IF EXISTS {table}_no_delete"] if stands else []
@@ -106,47 +106,47 @@ def _statements(connection: BaseDatabaseWrapper, table: str) -> list[str]:
             "FOR EACH STATEMENT EXECUTE FUNCTION mulin_only_grows()"
         ),
     ]
-    return plain + (_let_go(table) if stands else [])
+    return plain + (_build_tombstone_trigger_sql(table) if stands else [])
 
 
-def trigger_names(connection: BaseDatabaseWrapper, table: str) -> list[str]:
+def list_trigger_names(connection: BaseDatabaseWrapper, table: str) -> list[str]:
     """Return the names of the triggers that an append-only table must have."""
     second = "delete" if connection.vendor == "sqlite" else "truncate"
     return [f"{table}_no_update", f"{table}_no_{second}"]
 
 
-def install(using: str = DEFAULT_DB_ALIAS) -> None:
+def install_append_only_triggers(using: str = DEFAULT_DB_ALIAS) -> None:
     """Create the triggers of every append-only table that exists."""
     connection = connections[using]
     existing = set(connection.introspection.table_names())
     with connection.cursor() as cursor:
-        for table in _plain():
-            if table in existing and _gone.get(table, table) in existing:
-                for statement in _statements(connection, table):
+        for table in _list_standard_tables():
+            if table in existing and _tombstone_tables.get(table, table) in existing:
+                for statement in _build_trigger_sql(connection, table):
                     cursor.execute(statement)
-        for one in _brought.values():
+        for one in _custom_triggers.values():
             if one.table in existing:
                 for statement in one.put(connection.vendor):
                     cursor.execute(statement)
 
 
-def remove(using: str = DEFAULT_DB_ALIAS) -> None:
+def remove_append_only_triggers(using: str = DEFAULT_DB_ALIAS) -> None:
     """Drop the append-only triggers; only for flushing test databases."""
     connection = connections[using]
     existing = set(connection.introspection.table_names())
     with connection.cursor() as cursor:
-        for table in _plain():
+        for table in _list_standard_tables():
             if table in existing:
-                for name in trigger_names(connection, table):
+                for name in list_trigger_names(connection, table):
                     on = "" if connection.vendor == "sqlite" else f" ON {table}"
                     cursor.execute(f"DROP TRIGGER IF EXISTS {name}{on}")
-        for one in _brought.values():
+        for one in _custom_triggers.values():
             if one.table in existing:
                 for statement in one.take(connection.vendor):
                     cursor.execute(statement)
 
 
-def missing(using: str = DEFAULT_DB_ALIAS) -> list[str]:
+def list_missing_triggers(using: str = DEFAULT_DB_ALIAS) -> list[str]:
     """Return the append-only triggers that are absent or disabled."""
     connection = connections[using]
     query = (
@@ -158,12 +158,12 @@ def missing(using: str = DEFAULT_DB_ALIAS) -> list[str]:
     with connection.cursor() as cursor:
         cursor.execute(query)
         present = {row[0] for row in cursor.fetchall()}
-    wanted = [name for table in _plain() for name in trigger_names(connection, table)]
-    for one in _brought.values():
+    wanted = [name for table in _list_standard_tables() for name in list_trigger_names(connection, table)]
+    for one in _custom_triggers.values():
         wanted += re.findall(r"CREATE TRIGGER (\w+)", "\n".join(one.put(connection.vendor)))
     return [name for name in wanted if name not in present]
 
 
-def reinstall(using: str = DEFAULT_DB_ALIAS, **_: Any) -> None:
+def reinstall_triggers_after_migrate(using: str = DEFAULT_DB_ALIAS, **_: Any) -> None:
     """Reinstall the append-only triggers; a receiver of `post_migrate`."""
-    install(using)
+    install_append_only_triggers(using)

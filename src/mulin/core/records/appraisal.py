@@ -18,9 +18,9 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.records import retention
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Appraisal, ArchivesDue
-from mulin.core.records.retention import BATCH, Kept
+from mulin.core.records.retention import BATCH, RetentionCategory
 from mulin.core.refusals import Refusal
 
 VERB = "rules.set"
@@ -28,33 +28,33 @@ MOST = 5000  # rows of one list: what two people can look through
 LONGEST_REASON = 300
 
 
-def called(row: Any) -> str:
+def get_archive_label(row: Any) -> str:
     """Return a row's label on a disposal list: its register number, that of its meeting, or else its uuid."""
     thread = getattr(row, "thread", None) or getattr(getattr(row, "meeting", None), "thread", None)
     return str(thread.number if thread else row.uuid)
 
 
-def _key(row: Any) -> str:
+def _build_row_key(row: Any) -> str:
     return f"{type(row).__name__}:{row.pk}"
 
 
-def listed(row: Appraisal) -> list[str]:
+def list_disposal_labels(row: Appraisal) -> list[str]:
     """Return the distinct labels on a disposal list, sorted."""
     return sorted(set(json.loads(row.listed).values()))
 
 
-def note_due(*, now: datetime) -> None:
+def record_due_archives(*, now: datetime) -> None:
     """Record which archive classes have expired rows on no disposal list, so that staff get a task."""
     in_hand = set(Appraisal.objects.filter(ended_at=None).exclude(agreed=False).values_list("kind", flat=True))
-    unlisted = (kept for kept in retention.every() if kept.archive and kept.name not in in_hand)
-    due = [kept.name for kept in unlisted if retention.due(kept, now=now)[:1]]
+    unlisted = (kept for kept in retention.list_data_categories() if kept.archive and kept.name not in in_hand)
+    due = [kept.name for kept in unlisted if retention.list_expired_rows(kept, now=now)[:1]]
     ArchivesDue.objects.exclude(kind__in=due).delete()
     ArchivesDue.objects.bulk_create(
-        [ArchivesDue(kind=name, since=local_day(now)) for name in due], ignore_conflicts=True
+        [ArchivesDue(kind=name, since=to_local_date(now)) for name in due], ignore_conflicts=True
     )
 
 
-def ask(*, kept: Kept, reason: str, by: Viewer, now: datetime) -> Appraisal:
+def create_disposal_list(*, kept: RetentionCategory, reason: str, by: Viewer, now: datetime) -> Appraisal:
     """Create a disposal list of the expired rows of an archive class, with the reason for destroying them."""
     if not by.can_somewhere(VERB) or not kept.archive:
         raise Http404
@@ -62,8 +62,8 @@ def ask(*, kept: Kept, reason: str, by: Viewer, now: datetime) -> Appraisal:
         raise Refusal(_("请写明鉴定意见：为什么不用再留了。"))
     if Appraisal.objects.filter(kind=kept.name, ended_at=None).exclude(agreed=False).exists():
         raise Refusal(_("这一类已经有一份清单在等着办。"))
-    days = retention.days_of(kept, on=local_day(now))
-    rows = {_key(row): called(row) for row in kept.due(now, days)[:MOST]}
+    days = retention.get_retention_days(kept, on=to_local_date(now))
+    rows = {_build_row_key(row): get_archive_label(row) for row in kept.due(now, days)[:MOST]}
     if not rows:
         raise Refusal(_("这一类没有到期的。"))
     ArchivesDue.objects.filter(kind=kept.name).delete()
@@ -78,7 +78,7 @@ def ask(*, kept: Kept, reason: str, by: Viewer, now: datetime) -> Appraisal:
     )
 
 
-def decide(*, row: Appraisal, agreed: bool, by: Viewer, now: datetime) -> Appraisal:
+def decide_disposal_list(*, row: Appraisal, agreed: bool, by: Viewer, now: datetime) -> Appraisal:
     """Approve or reject a disposal list; the nightly job destroys what was approved."""
     if not by.can_somewhere(VERB):
         raise Http404
@@ -94,18 +94,18 @@ def decide(*, row: Appraisal, agreed: bool, by: Viewer, now: datetime) -> Apprai
     return held
 
 
-def may_spare(row: Appraisal) -> bool:
+def can_edit_disposal_list(row: Appraisal) -> bool:
     """Return whether a disposal list is neither rejected nor finished, and nothing on it is destroyed yet."""
     return row.agreed is not False and not row.gone and row.ended_at is None
 
 
-def spare(*, row: Appraisal, names: Collection[str], by: Viewer, now: datetime) -> None:
+def remove_from_disposal_list(*, row: Appraisal, names: Collection[str], by: Viewer, now: datetime) -> None:
     """Take files off a disposal list, which needs only one person; taking off all of them rejects the list."""
     if not by.can_somewhere(VERB):
         raise Http404
     with transaction.atomic():
         held = Appraisal.objects.select_for_update(no_key=True).get(pk=row.pk)
-        if not may_spare(held):
+        if not can_edit_disposal_list(held):
             raise Refusal(_("这份清单已经有人定过了。"))
         if left := {key: name for key, name in json.loads(held.listed).items() if name not in names}:
             held.listed, held.size = json.dumps(left), len(left)
@@ -114,23 +114,25 @@ def spare(*, row: Appraisal, names: Collection[str], by: Viewer, now: datetime) 
         held.save()
 
 
-def agreed() -> Iterator[tuple[Kept, Callable[..., int]]]:
+def list_approved_disposals() -> Iterator[tuple[RetentionCategory, Callable[..., int]]]:
     """Yield each approved, unfinished disposal list's category and a function that destroys a batch."""
     for row in Appraisal.objects.filter(agreed=True, ended_at=None).order_by("pk"):
-        kept = retention.find(row.kind)
+        kept = retention.find_retention_category(row.kind)
         if kept is not None:
-            yield kept, partial(step, row.pk, kept)
+            yield kept, partial(destroy_archive_batch, row.pk, kept)
 
 
-def step(pk: int, kept: Kept, *, now: datetime) -> int:
+def destroy_archive_batch(pk: int, kept: RetentionCategory, *, now: datetime) -> int:
     """Destroy one batch of a disposal list's rows that are still expired; return how many, 0 when finished."""
     with transaction.atomic():
         row = Appraisal.objects.select_for_update(no_key=True).get(pk=pk)
         if not row.agreed:  # sent back since the night began
             return 0
         names = json.loads(row.listed)
-        days = max(row.days, retention.days_of(kept, on=local_day(now)))  # a period made longer since then holds
-        rows = [one for one in kept.due(row.until, days) if _key(one) in names][:BATCH]
+        days = max(
+            row.days, retention.get_retention_days(kept, on=to_local_date(now))
+        )  # a period made longer since then holds
+        rows = [one for one in kept.due(row.until, days) if _build_row_key(one) in names][:BATCH]
         gone = kept.remove(rows, now) if rows else 0
         row.gone += len(rows)
         row.ended_at = None if rows else now

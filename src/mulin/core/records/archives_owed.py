@@ -14,44 +14,46 @@ from mulin.core.records import owed, retention
 from mulin.core.records.appraisal import VERB
 from mulin.core.records.models import Appraisal, ArchivesDue
 
-TIME = timedelta(days=30)  # a local custom: the archive rules set no deadline
+TASK_DEADLINE = timedelta(days=30)  # a local custom: the archive rules set no deadline
 
 
-def _title() -> Case:
-    titles = [When(kind=kept.name, then=Value(str(kept.title))) for kept in retention.every() if kept.archive]
+def _build_title_expression() -> Case:
+    titles = [
+        When(kind=kept.name, then=Value(str(kept.title))) for kept in retention.list_data_categories() if kept.archive
+    ]
     return Case(*titles, default=F("kind"))
 
 
-def _due(_viewer: Viewer, _now: datetime) -> QuerySet[ArchivesDue]:
-    return ArchivesDue.objects.annotate(title=_title())
+def _list_due_archive_classes(_viewer: Viewer, _now: datetime) -> QuerySet[ArchivesDue]:
+    return ArchivesDue.objects.annotate(title=_build_title_expression())
 
 
-def _undecided(viewer: Viewer, _now: datetime) -> QuerySet[Appraisal]:
-    return Appraisal.objects.filter(agreed=None).exclude(asked_by=viewer.ref).annotate(title=_title())
+def _list_undecided_disposals(viewer: Viewer, _now: datetime) -> QuerySet[Appraisal]:
+    return Appraisal.objects.filter(agreed=None).exclude(asked_by=viewer.ref).annotate(title=_build_title_expression())
 
 
-def register() -> None:
+def register_tasks() -> None:
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="records.appraise",
             title=_("鉴定到期的档案"),
             verb=VERB,
-            rows=_due,
+            rows=_list_due_archive_classes,
             day="since",
             text="title",
             key="kind",
             url=lambda key: reverse("archives-class", args=[key]),
-            due=lambda day: day + TIME,
+            due=lambda day: day + TASK_DEADLINE,
         ),
-        owed.Kind(
+        owed.TaskType(
             name="records.approve",
             title=_("审批档案的销毁清单"),
             verb=VERB,
-            rows=_undecided,
+            rows=_list_undecided_disposals,
             day="until",
             text="title",
             key="uuid",
             url=lambda key: reverse("archives-list", args=[UUID(key)]),
-            due=lambda day: day + TIME,
+            due=lambda day: day + TASK_DEADLINE,
         ),
     )

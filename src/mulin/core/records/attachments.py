@@ -20,11 +20,11 @@ from django.utils.translation import gettext_lazy
 from PIL import Image, ImageOps, UnidentifiedImageError
 
 from mulin.core import storage
-from mulin.core.events import FileRemoved, publish
+from mulin.core.events import FileRemoved, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.records import file_removal
 from mulin.core.records.models import Attachment, Thread
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
 MEGABYTES = 12  # of one file; the limit of a form follows from it (portal/uploads.py)
@@ -45,19 +45,19 @@ class BadFile(Refusal, ValueError):  # noqa: N818 - named by what it is
     """Raised when an upload cannot be accepted; the message says why and what to do."""
 
 
-def folder() -> Path:
+def get_media_folder() -> Path:
     """Return the folder of the file system storage; read and write its files through `core.storage`."""
     return Path(settings.MEDIA_ROOT)
 
 
-def _size(width: int, height: int) -> tuple[int, int]:
+def _compute_stored_size(width: int, height: int) -> tuple[int, int]:
     """Return the size at which an image is stored, never larger than the original."""
     longer, shorter = max(width, height), min(width, height)
     scale = min(1, max(EDGE / longer, READABLE / shorter))
     return max(1, round(width * scale)), max(1, round(height * scale))
 
 
-def _on_white(image: Image.Image) -> Image.Image:
+def _flatten_to_rgb(image: Image.Image) -> Image.Image:
     """Convert an image to RGB, with white behind transparency and 16-bit scanner greys reduced to 8 bits."""
     if image.mode.startswith("I"):
         return image.point(lambda grey: grey * (1 / 256)).convert("L").convert("RGB")
@@ -67,7 +67,7 @@ def _on_white(image: Image.Image) -> Image.Image:
     return Image.alpha_composite(Image.new("RGBA", seen.size, "white"), seen).convert("RGB")
 
 
-def _photo(data: bytes) -> tuple[bytes, int, int]:
+def _reencode_photo(data: bytes) -> tuple[bytes, int, int]:
     try:
         with warnings.catch_warnings():
             warnings.simplefilter("ignore", Image.DecompressionBombWarning)  # the size is looked at below
@@ -80,7 +80,7 @@ def _photo(data: bytes) -> tuple[bytes, int, int]:
                 read = image.width * image.height if in_part else whole
                 if whole > PIXELS_JPEG or read > PIXELS:
                     raise BadFile(str(TOO_LARGE))
-                upright = _on_white(ImageOps.exif_transpose(image))
+                upright = _flatten_to_rgb(ImageOps.exif_transpose(image))
     except Image.DecompressionBombError as error:
         raise BadFile(str(TOO_LARGE)) from error
     except UnidentifiedImageError as error:
@@ -89,13 +89,13 @@ def _photo(data: bytes) -> tuple[bytes, int, int]:
         if isinstance(error, BadFile):
             raise
         raise BadFile(_("这张照片打不开，可能已经损坏。请另选一张。")) from error
-    kept = upright.resize(_size(*upright.size), Image.Resampling.LANCZOS, reducing_gap=2)
+    kept = upright.resize(_compute_stored_size(*upright.size), Image.Resampling.LANCZOS, reducing_gap=2)
     out = io.BytesIO()
     kept.save(out, "JPEG", quality=85, optimize=True)
     return out.getvalue(), kept.width, kept.height
 
 
-def _refuse_others(data: bytes) -> None:
+def _reject_heic_and_video(data: bytes) -> None:
     """Reject HEIC photos and videos with their own message, before they are mistaken for broken photos."""
     brand = data[8:12].decode("ascii", "replace") if data[4:8] == b"ftyp" else ""
     if brand in HEIC:
@@ -107,7 +107,7 @@ def _refuse_others(data: bytes) -> None:
         raise BadFile(_("这是视频，这里只收照片和 PDF。请从视频里截一张图再传。"))
 
 
-def clean(data: bytes) -> tuple[bytes, str, int | None, int | None]:
+def sanitize_upload(data: bytes) -> tuple[bytes, str, int | None, int | None]:
     """Validate and re-encode an upload; return the bytes to store, content type, width and height.
 
     Raises
@@ -125,25 +125,25 @@ def clean(data: bytes) -> tuple[bytes, str, int | None, int | None]:
         return data, "application/pdf", None, None
     if data.lstrip()[:1] == b"<":
         raise BadFile(_("只收照片（JPG、PNG、WebP）和 PDF。"))
-    _refuse_others(data)
-    photo, width, height = _photo(data)
+    _reject_heic_and_video(data)
+    photo, width, height = _reencode_photo(data)
     return photo, "image/jpeg", width, height
 
 
-def store(name: uuid.UUID, data: bytes, suffix: str) -> str:
+def write_attachment_file(name: uuid.UUID, data: bytes, suffix: str) -> str:
     """Write a file to the storage atomically and return its path there."""
     path = f"{name.hex[:2]}/{name.hex}{suffix}"
-    storage.save(path, data)
+    storage.save_file(path, data)
     return path
 
 
-def keep(
+def create_attachment(
     thread: Thread, data: bytes, *, role: str, audience: str = Attachment.STAFF, caption: str = "", now: datetime
 ) -> Attachment:
     """Sanitize and store a file of a thread; the caller records its SHA-256 in an entry."""
-    stored, content_type, width, height = clean(data)
+    stored, content_type, width, height = sanitize_upload(data)
     name = uuid.uuid4()
-    path = store(name, stored, ".pdf" if content_type == "application/pdf" else ".jpg")
+    path = write_attachment_file(name, stored, ".pdf" if content_type == "application/pdf" else ".jpg")
     return Attachment.objects.create(
         uuid=name,
         thread=thread,
@@ -160,15 +160,15 @@ def keep(
     )
 
 
-def drop(row: Attachment, *, by: Viewer, now: datetime) -> None:
+def delete_attachment(row: Attachment, *, by: Viewer, now: datetime) -> None:
     """Delete an attachment and record a redaction entry; the file is deleted when the transaction commits.
 
     Earlier entries keep its SHA-256, which then refers to nothing. The caller checks the permission.
     """
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         # Published before the deletion, so that subscribers can still read the file.
-        publish(FileRemoved(str(row.uuid), now))
+        publish_event(FileRemoved(str(row.uuid), now))
         writer.add_entry(row.thread, "redacted", {"sealed": [], "files": [row.sha256]}, on_behalf_of="")
         row.delete()
         # a conversion that was killed leaves a second file under the row's uuid
-        file_removal.delete_on_commit(row.path, f"{row.uuid.hex[:2]}/{row.uuid.hex}.", now=now)
+        file_removal.delete_files_on_commit(row.path, f"{row.uuid.hex[:2]}/{row.uuid.hex}.", now=now)

@@ -20,7 +20,7 @@ from mulin.core import shared_cache
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.records.holidays import NOTICES
 from mulin.core.records.models import CalendarDay
-from mulin.core.records.workdays import Calendar
+from mulin.core.records.workdays import WorkingCalendar
 from mulin.core.refusals import Refusal
 from mulin.core.registry import Registry
 
@@ -51,7 +51,7 @@ def collect_moved_days(now: datetime) -> list[MovedDay]:
 
 
 @dataclass(frozen=True)
-class Entered:
+class EnteredDay:
     """One holiday or make-up working day, as entered by staff."""
 
     day: date
@@ -59,38 +59,38 @@ class Entered:
     name: str = ""
 
 
-def fresh() -> Calendar:
+def load_working_calendar() -> WorkingCalendar:
     """Load the working calendar from the database, bypassing the cache."""
     days, years = {}, set()
     for year, day, works in CalendarDay.objects.order_by("pk").values_list("year", "day", "works"):
         days[day] = works
         years.add(year)
-    return Calendar(days, frozenset(years))
+    return WorkingCalendar(days, frozenset(years))
 
 
-def calendar() -> Calendar:
+def get_cached_calendar() -> WorkingCalendar:
     """Return the working calendar for read-only pages, cached for a minute."""
-    known: Calendar | None = cache.get(KEY)
+    known: WorkingCalendar | None = cache.get(KEY)
     if known is None:
-        known = fresh()
+        known = load_working_calendar()
         cache.set(KEY, known, SECONDS)
     return known
 
 
-def missing_years(today: date, chosen: date | None = None) -> list[int]:
+def list_years_without_holidays(today: date, chosen: date | None = None) -> list[int]:
     """Return the years that matter to a date set today but whose holidays have not been entered."""
     years = {today.year, (today + AHEAD).year, max(chosen or today, today).year}
     years -= {notice.year for notice in NOTICES}  # always provided, so the database need not be asked
-    return sorted(years - calendar().years) if years else []
+    return sorted(years - get_cached_calendar().years) if years else []
 
 
-def rows_of(year: int) -> list[CalendarDay]:
+def list_calendar_days(year: int) -> list[CalendarDay]:
     """Return a year's holidays and make-up working days in date order, each as last entered."""
     last = {row.day: row for row in CalendarDay.objects.filter(year=year).order_by("pk")}
     return [last[day] for day in sorted(last)]
 
 
-def set_days(*, year: int, days: Sequence[Entered], source: str, by: Viewer, now: datetime) -> int:
+def record_calendar_days(*, year: int, days: Sequence[EnteredDay], source: str, by: Viewer, now: datetime) -> int:
     """Record days of a year as working days or days off, and return how many."""
     if by.ref != SYSTEM.ref and not by.can_somewhere(VERB):
         raise Http404
@@ -103,11 +103,13 @@ def set_days(*, year: int, days: Sequence[Entered], source: str, by: Viewer, now
     for one in days:
         if abs(one.day.year - year) > 1:
             raise Refusal(_("%(day)s 不是 %(year)s 年的日子，请核对。") % {"day": one.day, "year": year})
-    _write(year, days, source.strip()[:200], by.ref, now)
+    _insert_calendar_days(year, days, source.strip()[:200], by.ref, now)
     return len(days)
 
 
-def _write(year: int, days: Iterable[Entered], source: str, ref: str, now: datetime, *, using: str = "default") -> None:
+def _insert_calendar_days(
+    year: int, days: Iterable[EnteredDay], source: str, ref: str, now: datetime, *, using: str = "default"
+) -> None:
     with transaction.atomic(using=using):
         CalendarDay.objects.using(using).bulk_create(
             CalendarDay(
@@ -124,9 +126,11 @@ def _write(year: int, days: Iterable[Entered], source: str, ref: str, now: datet
         transaction.on_commit(lambda: shared_cache.drop_cached_value(KEY), using=using)
 
 
-def provide(*, using: str, **_more: Any) -> None:
+def seed_official_holidays(*, using: str, **_more: Any) -> None:
     """Add this version's holiday notices after a migration, leaving days that are already entered alone."""
     known = set(CalendarDay.objects.using(using).values_list("day", flat=True))
     for notice in NOTICES:
-        if days := [Entered(day, works, name) for day, works, name in notice.days() if day not in known]:
-            _write(notice.year, days, notice.source, SYSTEM.ref, datetime(notice.year, 1, 1, tzinfo=UTC), using=using)
+        if days := [EnteredDay(day, works, name) for day, works, name in notice.days() if day not in known]:
+            _insert_calendar_days(
+                notice.year, days, notice.source, SYSTEM.ref, datetime(notice.year, 1, 1, tzinfo=UTC), using=using
+            )

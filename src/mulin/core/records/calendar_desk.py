@@ -18,19 +18,19 @@ from django.utils.translation import gettext_lazy, ngettext
 
 from mulin.core import typed
 from mulin.core.exports import NOBODY
-from mulin.core.fields import WholeField, validating
-from mulin.core.language import short_day
-from mulin.core.pages import Request, page
+from mulin.core.fields import WholeNumberField, refusal_as_validation_error
+from mulin.core.language import format_short_date
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.records import calendar, holiday_file
-from mulin.core.records.calendar import Entered
-from mulin.core.records.days import local_day
+from mulin.core.records.calendar import EnteredDay
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import CalendarDay
 from mulin.core.refusals import Refusal
-from mulin.core.workbench import Action, Cell, Column, Export, Listing, ListView, serve_list
+from mulin.core.workbench import Action, Cell, Column, Export, Listing, ListTab, serve_list
 
 MOST_BYTES, MOST_LINES = 100_000, 120
-WORKED = {"上班": True, "补班": True, "work": True, "放假": False, "休": False, "休息": False, "free": False}
-APART = re.compile(r"[,，;；\t]+")
+WORKDAY_WORDS = {"上班": True, "补班": True, "work": True, "放假": False, "休": False, "休息": False, "free": False}
+CELL_SEPARATOR = re.compile(r"[,，;；\t]+")
 COLUMNS = (
     Column(gettext_lazy("日期"), lambda row: Cell(row.day, note=dateformat.format(row.day, "l"))),
     Column(
@@ -41,7 +41,7 @@ COLUMNS = (
 )
 
 
-def read_lines(text: str) -> list[Entered]:
+def parse_calendar_lines(text: str) -> list[EnteredDay]:
     """Parse typed or CSV lines of date, working or free, and name; a heading line is skipped.
 
     Raises
@@ -56,12 +56,12 @@ def read_lines(text: str) -> list[Entered]:
             _("一年最多 %(most)s 行，现在有 %(now)s 行。") % {"most": MOST_LINES, "now": len(lines)}
         )
     for number, line in lines:
-        cells = [cell.strip().strip('"') for cell in APART.split(line)]
+        cells = [cell.strip().strip('"') for cell in CELL_SEPARATOR.split(line)]
         if number == lines[0][0] and not any(sign.isdigit() for sign in line):
             continue
-        works = WORKED.get(cells[1].lower()) if len(cells) > 1 else None
+        works = WORKDAY_WORDS.get(cells[1].lower()) if len(cells) > 1 else None
         try:
-            day = typed.day(cells[0])
+            day = typed.parse_typed_date(cells[0])
         except Refusal:
             day = None
         if day is None or works is None:
@@ -69,14 +69,14 @@ def read_lines(text: str) -> list[Entered]:
                 _("第 %(line)s 行看不懂。请像“2027-01-01，放假，元旦”这样写，第二格写“放假”或“上班”。")
                 % {"line": number}
             )
-        found.append(Entered(day, works, cells[2] if len(cells) > 2 else ""))
+        found.append(EnteredDay(day, works, cells[2] if len(cells) > 2 else ""))
     return found
 
 
-class DaysForm(forms.Form):
+class CalendarDaysForm(forms.Form):
     """A form for the days of one year's holiday notice and their source."""
 
-    year = WholeField(label=gettext_lazy("哪一年的安排"), min_value=2000, max_value=2100)
+    year = WholeNumberField(label=gettext_lazy("哪一年的安排"), min_value=2000, max_value=2100)
     days = forms.CharField(
         label=gettext_lazy("哪几天"),
         required=False,
@@ -95,21 +95,21 @@ class DaysForm(forms.Form):
         data = super().clean() or {}
         upload = self.files.get("file")
         text = data.get("days") or ""
-        listed: list[Entered] = []
+        listed: list[EnteredDay] = []
         if upload is not None:
             if (upload.size or 0) > MOST_BYTES:
                 raise forms.ValidationError(_("这个文件太大了，一年的日子只有几十行。"))
-            content = _decoded(upload.read())
+            content = _decode_upload(upload.read())
             if content.lstrip().startswith("{"):
-                with validating():
-                    data["year"], listed, _source = holiday_file.read(content)
+                with refusal_as_validation_error():
+                    data["year"], listed, _source = holiday_file.parse_holiday_file(content)
             else:
                 text += "\n" + content
-        data["entered"] = listed + read_lines(text)
+        data["entered"] = listed + parse_calendar_lines(text)
         return data
 
 
-def _decoded(data: bytes) -> str:
+def _decode_upload(data: bytes) -> str:
     for encoding in ("utf-8-sig", "gb18030"):
         try:
             return data.decode(encoding)
@@ -118,32 +118,32 @@ def _decoded(data: bytes) -> str:
     raise forms.ValidationError(_("看不懂这个文件。请另存为“CSV UTF-8”再来。"))
 
 
-def _describe_moves(now: datetime) -> str:
+def _describe_moved_loans(now: datetime) -> str:
     """Describe the loans whose dates the calendar moves, by station and day; "" if there are none."""
-    moves, today = Counter(calendar.collect_moved_days(now)), local_day(now)
+    moves, today = Counter(calendar.collect_moved_days(now)), to_local_date(now)
     lines = [
-        f"{one.where} {short_day(one.was, today)} → {short_day(one.becomes, today)} × {count}"
+        f"{one.where} {format_short_date(one.was, today)} → {format_short_date(one.becomes, today)} × {count}"
         for one, count in sorted(moves.items())
     ]
     return _("这些借用要改日子，保存以后会通知本人：%(loans)s") % {"loans": _("；").join(lines)} if lines else ""
 
 
-@page(verb=calendar.VERB, post=True)
-def year(request: Request) -> HttpResponse:
+@declare_page_access(verb=calendar.VERB, post=True)
+def edit_working_calendar(request: Request) -> HttpResponse:
     """Show and edit one year of the working calendar, warning if this year or the next has no days."""
     now = timezone.now()
-    today = local_day(now)
+    today = to_local_date(now)
     known = sorted(CalendarDay.objects.order_by().values_list("year", flat=True).distinct())
     asked = request.GET.get("year", "")
     shown = int(asked) if asked.isdecimal() and len(asked) == 4 else today.year
 
-    def save_days(form: DaysForm) -> str:
+    def save_days(form: CalendarDaysForm) -> str:
         data = form.cleaned_data
         with transaction.atomic():
-            count = calendar.set_days(
+            count = calendar.record_calendar_days(
                 year=data["year"], days=data["entered"], source=data["source"], by=request.viewer, now=now
             )
-            moves = _describe_moves(now)
+            moves = _describe_moved_loans(now)
             if data["trial"]:  # rolls the days back, and the form returns as it was typed
                 raise Refusal(_("还没有保存。%(moves)s") % {"moves": moves or _("没有借用要改日子。")})
         if moves:
@@ -154,7 +154,7 @@ def year(request: Request) -> HttpResponse:
     enter = Action(
         _("录入放假安排"),
         save_days,
-        partial(DaysForm, initial={"year": shown}),
+        partial(CalendarDaysForm, initial={"year": shown}),
         note=_(
             "国务院办公厅通知里的日子全国通用；本地另有假日的，可以加上，写明依据。办理时限只改以后起算的；借用的到期日落在不开门的日子，会顺延并通知本人。"
         ),
@@ -165,8 +165,8 @@ def year(request: Request) -> HttpResponse:
     listing = Listing(
         title=_("工作日"),
         subtitle=_("按工作日算的时限，跳过周末和放假的日子，把调休上班的日子算进去。"),
-        rows=list(calendar.rows_of(shown)),
-        views=[ListView(str(one), "?" if one == today.year else f"?year={one}") for one in sorted({*known, shown})],
+        rows=list(calendar.list_calendar_days(shown)),
+        views=[ListTab(str(one), "?" if one == today.year else f"?year={one}") for one in sorted({*known, shown})],
         columns=COLUMNS,
         export=Export(NOBODY),
         actions={"enter": enter},

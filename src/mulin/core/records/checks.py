@@ -14,10 +14,10 @@ from django.db.models import Count
 
 from mulin import canon
 from mulin.core.records import appendonly
-from mulin.core.records.days import day_text
+from mulin.core.records.days import build_daily_checksum_input
 from mulin.core.records.models import Chain, Day, Entry, Sealed, SealKey, Thread
-from mulin.core.records.sealed import mac
-from mulin.core.records.writing import REGISTER, body
+from mulin.core.records.sealed import compute_text_mac
+from mulin.core.records.writing import REGISTER, build_entry_hash_input
 from mulin.core.refusals import Refusal
 from mulin.core.registry import Registry
 
@@ -48,11 +48,11 @@ def register(check: Check) -> None:
     _checks.add(check.name, check)
 
 
-def all_checks() -> list[Check]:
+def list_integrity_checks() -> list[Check]:
     return list(_checks.values())
 
 
-def findings(progress: Callable[[str, int, int], None] | None = None) -> Iterator[Finding]:
+def run_integrity_checks(progress: Callable[[str, int, int], None] | None = None) -> Iterator[Finding]:
     """Run every integrity check and yield its findings; `progress` receives (check, done, total)."""
     for check in _checks.values():
         size, done = check.size(), 0
@@ -65,12 +65,12 @@ def findings(progress: Callable[[str, int, int], None] | None = None) -> Iterato
                     progress(check.name, done, size)
 
 
-def notes() -> list[Finding]:
+def list_check_notes() -> list[Finding]:
     """Return the notes of every integrity check."""
     return [note for check in _checks.values() for note in check.notes()]
 
 
-def compared(where: str, differences: Iterator[str], *, part: str = "") -> Iterator[int | Finding]:
+def report_thread_differences(where: str, differences: Iterator[str], *, part: str = "") -> Iterator[int | Finding]:
     """Yield a finding for each difference in one thread, then one step of progress.
 
     `differences` is a generator that replays the thread's entries and says how its rows differ. A step that
@@ -84,7 +84,7 @@ def compared(where: str, differences: Iterator[str], *, part: str = "") -> Itera
     yield 1
 
 
-def _chain() -> Iterator[int | Finding]:
+def _verify_hash_chain() -> Iterator[int | Finding]:
     """Verify the register from its first entry: every hash, gapless numbering, and the stored head."""
     head, seq = canon.GENESIS, 0
     rows = Entry.objects.order_by("seq").values_list(
@@ -97,7 +97,7 @@ def _chain() -> Iterator[int | Finding]:
             seq = row.seq
         if row.previous != head:
             yield Finding(f"#{row.seq}", f"第 {row.seq} 条（{row.thread__number}）接不上前一条")
-        text = body(
+        text = build_entry_hash_input(
             seq=row.seq,
             number=row.thread__number,
             verb=row.verb,
@@ -116,14 +116,14 @@ def _chain() -> Iterator[int | Finding]:
         yield Finding("台账", f"台账末尾不对：记着 {stored[0]} 条，数出 {seq} 条；可能被截短")
 
 
-def _days() -> Iterator[int | Finding]:
+def _verify_daily_codes() -> Iterator[int | Finding]:
     """Verify every sealed day's checksum, and that the chain head it sealed is still in the register."""
     before = ""
     heads = {day: json.loads(day.heads).get(REGISTER) for day in Day.objects.order_by("date")}
     wanted = Entry.objects.filter(seq__in={head["seq"] for head in heads.values() if head})
     hashes = dict(wanted.values_list("seq", "hash"))
     for day, head in heads.items():
-        if canon.code(day_text(day.date, day.heads, before)) != day.code:
+        if canon.code(build_daily_checksum_input(day.date, day.heads, before)) != day.code:
             yield Finding(day.date.isoformat(), f"{day.date} 的校验码和当日记录对不上")
         before = day.code
         if head and head["seq"] and hashes.get(head["seq"]) != head["head"]:
@@ -131,7 +131,7 @@ def _days() -> Iterator[int | Finding]:
         yield 1
 
 
-def _sealed() -> Iterator[int | Finding]:
+def _verify_sealed_texts() -> Iterator[int | Finding]:
     """Verify that each sealed text matches the MAC in its entry, or was erased by a recorded redaction."""
     redacted: set[str] = set()
     for payload in Entry.objects.filter(verb="redacted").values_list("payload", flat=True).iterator():
@@ -149,27 +149,27 @@ def _sealed() -> Iterator[int | Finding]:
                     yield Finding(row.thread__number, f"第 {row.seq} 条的原话已声明删除，却还在")
             elif name not in keys or name not in texts:
                 yield Finding(row.thread__number, f"第 {row.seq} 条的原话不见了，又没有删除的记录")
-            elif mac(keys[name], texts[name]) != value["mac"]:
+            elif compute_text_mac(keys[name], texts[name]) != value["mac"]:
                 yield Finding(row.thread__number, f"第 {row.seq} 条的原话被改动过")
         yield 1
 
 
-def _triggers() -> Iterator[int | Finding]:
-    for name in appendonly.missing():
+def _verify_append_only_triggers() -> Iterator[int | Finding]:
+    for name in appendonly.list_missing_triggers():
         yield Finding(name, f"数据库里少了保护锁 {name}：运行 mulin migrate 可以装回")
     yield 1
 
 
-def _numbers() -> Iterator[int | Finding]:
+def _verify_threads_have_entries() -> Iterator[int | Finding]:
     silent = Thread.objects.annotate(said=Count("entries")).filter(said=0)
     for number in silent.values_list("number", flat=True):
         yield Finding(number, f"{number} 在台账里没有任何条目")
     yield 1
 
 
-def register_own() -> None:
-    register(Check("台账链", Entry.objects.count, _chain))
-    register(Check("每日校验码", Day.objects.count, _days))
-    register(Check("密封的原话", Entry.objects.filter(payload__contains='"sealed":"').count, _sealed))
-    register(Check("只增不改的锁", lambda: 1, _triggers))
-    register(Check("台账号", lambda: 1, _numbers))
+def register_checks() -> None:
+    register(Check("台账链", Entry.objects.count, _verify_hash_chain))
+    register(Check("每日校验码", Day.objects.count, _verify_daily_codes))
+    register(Check("密封的原话", Entry.objects.filter(payload__contains='"sealed":"').count, _verify_sealed_texts))
+    register(Check("只增不改的锁", lambda: 1, _verify_append_only_triggers))
+    register(Check("台账号", lambda: 1, _verify_threads_have_entries))

@@ -2,7 +2,7 @@
 
 An app registers its correctable dates in its `typed_days.py`. A date is a column of a row or a fact of
 a register entry. Entries never change: a further entry gives the right value, and every replay reads
-the history with that value in place (`writing.apply_corrections`). So the app's own rules check the
+the history with that value in place (`write_to_register.apply_corrections`). So the app's own rules check the
 new date, and what they derive from it follows.
 """
 
@@ -22,13 +22,13 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.records import entry_text
-from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked_or_404
+from mulin.core.records.days import to_local_date
+from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import DayCorrection, Thread
-from mulin.core.records.writing import DAY_CORRECTED, Line, Writer, writing
-from mulin.core.refusals import Changed, Refusal, need
+from mulin.core.records.writing import DAY_CORRECTED, EntryData, RegisterWriter, write_to_register
+from mulin.core.refusals import Changed, Refusal, require
 from mulin.core.registry import Registry
 
 Text = str | Promise
@@ -36,7 +36,7 @@ FIRST_YEAR = 1900
 
 
 @dataclass(frozen=True)
-class TypedDay:
+class CorrectableDate:
     """A correctable date or datetime: the column `name`, or the fact that `entry` (type, ordinal, key) locates.
 
     It cannot lie after `typed_at`, or after now; with `planned` it may. `derive` gives the other facts of its entry
@@ -53,7 +53,7 @@ class TypedDay:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Source:
+class CorrectableDateSource:
     """The description of one model's correctable dates.
 
     Attributes
@@ -74,35 +74,35 @@ class Source:
     """
 
     may_correct: Callable[[Any, Viewer], bool]
-    list_days: Callable[[Any], Iterable[TypedDay]]
-    follow: Callable[[Any, Mapping[str, Any], Writer], None]
+    list_days: Callable[[Any], Iterable[CorrectableDate]]
+    follow: Callable[[Any, Mapping[str, Any], RegisterWriter], None]
     note: Text = ""
     thread: Callable[[Any], Thread] | None = None
     parent: Callable[[Any], Model] | None = None
     shown_on: Callable[[Any], Model] | None = None
 
 
-_sources: Registry[type[Model], Source] = Registry()
+_sources: Registry[type[Model], CorrectableDateSource] = Registry()
 
 
-def register(model: type[Model], source: Source) -> None:
+def register(model: type[Model], source: CorrectableDateSource) -> None:
     """Register the correctable dates of a model."""
     _sources.add(model, source)
 
 
-def find_source(row: Model) -> Source | None:
+def find_correctable_date_source(row: Model) -> CorrectableDateSource | None:
     """Return the correctable dates registered for the row's model, or None."""
     return _sources.get(type(row))
 
 
-def list_column_days(row: Model, **labels: Text) -> list[TypedDay]:
+def list_column_dates(row: Model, **labels: Text) -> list[CorrectableDate]:
     """Return the given columns of a row as correctable dates, omitting empty ones."""
-    return [TypedDay(name, label, getattr(row, name)) for name, label in labels.items() if getattr(row, name)]
+    return [CorrectableDate(name, label, getattr(row, name)) for name, label in labels.items() if getattr(row, name)]
 
 
-def list_entry_days(
-    lines: Iterable[Line], wanted: Mapping[str, tuple[str, Text | Callable[[Line], Text]]]
-) -> Iterator[TypedDay]:
+def list_entry_dates(
+    lines: Iterable[EntryData], wanted: Mapping[str, tuple[str, Text | Callable[[EntryData], Text]]]
+) -> Iterator[CorrectableDate]:
     """Yield the correctable dates in a thread's entries; `wanted` gives fact and label for each entry type."""
     seen = Counter[str]()
     for line in lines:
@@ -111,91 +111,108 @@ def list_entry_days(
         fact, label = wanted.get(line.verb, ("", ""))
         if fact in line.payload:
             words = label if isinstance(label, str | Promise) else label(line)
-            yield TypedDay(f"{line.verb}_{nth}", words, parse(line.payload[fact]), (line.verb, nth, fact), line.at)
+            yield CorrectableDate(
+                f"{line.verb}_{nth}",
+                words,
+                parse_iso_date_or_datetime(line.payload[fact]),
+                (line.verb, nth, fact),
+                line.at,
+            )
 
 
-def parse(text: str) -> date:
+def parse_iso_date_or_datetime(text: str) -> date:
     return datetime.fromisoformat(text) if "T" in text else date.fromisoformat(text)
 
 
-def describe(value: date) -> str:
+def format_date_with_year(value: date) -> str:
     """Format a date or datetime, always with its year."""
     if isinstance(value, datetime):
-        return f"{describe(local_day(value))} {timezone.localtime(value):%H:%M}"
-    return short_day(value, date.min)
+        return f"{format_date_with_year(to_local_date(value))} {timezone.localtime(value):%H:%M}"
+    return format_short_date(value, date.min)
 
 
-def compute_version(days: Iterable[TypedDay]) -> str:
+def compute_dates_version(days: Iterable[CorrectableDate]) -> str:
     """Return a hash of the dates, which a form sends back to detect a colleague's concurrent correction."""
     return canon.link(canon.GENESIS, " ".join(day.value.isoformat() for day in days))[:16]
 
 
-def _name_record(row: Model) -> str:
-    source = find_source(row)
+def _build_record_key(row: Model) -> str:
+    source = find_correctable_date_source(row)
     shown = source.shown_on(row) if source and source.shown_on else row
     return f"{shown._meta.label_lower}:{shown.pk}"  # noqa: SLF001 - Django's documented name
 
 
-def _in_chinese(label: Text) -> str:
+def _translate_to_chinese(label: Text) -> str:
     with translation.override("zh-hans"):
         return str(label)
 
 
-def note_correction(row: Model, label: Text, was: date | None, value: date, *, ref: str, now: datetime) -> None:
+def record_date_correction(row: Model, label: Text, was: date | None, value: date, *, ref: str, now: datetime) -> None:
     """Record the old and new value of a changed date; do nothing if it was empty or is unchanged."""
     if was is not None and was != value:
         values = {"was": was.isoformat(), "value": value.isoformat()}
-        DayCorrection.objects.create(record=_name_record(row), label=_in_chinese(label), by=ref, at=now, **values)
+        DayCorrection.objects.create(
+            record=_build_record_key(row), label=_translate_to_chinese(label), by=ref, at=now, **values
+        )
 
 
-def list_corrections(row: Model) -> QuerySet[DayCorrection]:
+def list_date_corrections(row: Model) -> QuerySet[DayCorrection]:
     """Return a row's date corrections, latest first; the caller has checked that the row is visible."""
-    return DayCorrection.objects.filter(record=_name_record(row)).order_by("-pk")
+    return DayCorrection.objects.filter(record=_build_record_key(row)).order_by("-pk")
 
 
-def write_correction(writer: Writer, thread: Thread, day: TypedDay, value: date) -> None:
+def write_date_correction_entry(writer: RegisterWriter, thread: Thread, day: CorrectableDate, value: date) -> None:
     """Append a register entry that corrects a date."""
-    facts: dict[str, Any] = {"label": _in_chinese(day.label), "was": day.value.isoformat(), "now": value.isoformat()}
+    facts: dict[str, Any] = {
+        "label": _translate_to_chinese(day.label),
+        "was": day.value.isoformat(),
+        "now": value.isoformat(),
+    }
     if day.entry:
         verb, nth, fact = day.entry
         facts |= {"verb": verb, "nth": nth, "set": {fact: facts["now"], **(day.derive(value) if day.derive else {})}}
     writer.add_entry(thread, DAY_CORRECTED, facts)
 
 
-def _is_same(day: TypedDay, value: date) -> bool:
+def _is_date_unchanged(day: CorrectableDate, value: date) -> bool:
     """Return whether a submitted value equals the stored one, to the minute that forms show."""
     return value == day.value or (
         isinstance(day.value, datetime) and value == day.value.replace(second=0, microsecond=0)
     )
 
 
-def _check(day: TypedDay, value: date, now: datetime) -> None:
+def _validate_corrected_date(day: CorrectableDate, value: date, now: datetime) -> None:
     last = day.typed_at or now
-    said = {"label": day.label, "last": describe(last if isinstance(value, datetime) else local_day(last))}
-    need(value.year >= FIRST_YEAR, _("“%(label)s”太早了，请检查年份。") % said)
-    too_late = value > last if isinstance(value, datetime) else value > local_day(last)
-    need(day.planned or not too_late, _("“%(label)s”不能晚于 %(last)s：事情是先发生、后录入的。") % said)
+    said = {
+        "label": day.label,
+        "last": format_date_with_year(last if isinstance(value, datetime) else to_local_date(last)),
+    }
+    require(value.year >= FIRST_YEAR, _("“%(label)s”太早了，请检查年份。") % said)
+    too_late = value > last if isinstance(value, datetime) else value > to_local_date(last)
+    require(day.planned or not too_late, _("“%(label)s”不能晚于 %(last)s：事情是先发生、后录入的。") % said)
 
 
-def correct_days(*, row: Model, days: Mapping[str, date], by: Viewer, now: datetime, based_on: str = "") -> None:
+def correct_record_dates(
+    *, row: Model, days: Mapping[str, date], by: Viewer, now: datetime, based_on: str = ""
+) -> None:
     """Correct a record's dates by name, all or none, skipping those that are unchanged."""
     source = _sources[type(row)]
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         # The parent is locked first, in the same order as in the app's own actions.
         for one in [source.parent(row), row] if source.parent else [row]:
-            held = locked_or_404(type(one), pk=one.pk)
+            held = lock_row_or_404(type(one), pk=one.pk)
         if by.ref != SYSTEM.ref and not source.may_correct(held, by):
             raise Http404
         typed = {day.name: day for day in source.list_days(held)}
-        if days.keys() - typed.keys() or (based_on and based_on != compute_version(typed.values())):
+        if days.keys() - typed.keys() or (based_on and based_on != compute_dates_version(typed.values())):
             raise Changed(_("您打开这一页以后，这里的日期有了变动。请看一看最新的记录再改。"))
-        wrong = [(typed[name], value) for name, value in days.items() if not _is_same(typed[name], value)]
-        need(wrong, _("没有改什么。"))
+        wrong = [(typed[name], value) for name, value in days.items() if not _is_date_unchanged(typed[name], value)]
+        require(wrong, _("没有改什么。"))
         for day, value in wrong:
-            _check(day, value, now)
-            note_correction(held, day.label, day.value, value, ref=by.ref, now=now)
+            _validate_corrected_date(day, value, now)
+            record_date_correction(held, day.label, day.value, value, ref=by.ref, now=now)
             if source.thread:
-                write_correction(writer, source.thread(held), day, value)
+                write_date_correction_entry(writer, source.thread(held), day, value)
             if not day.entry:
                 setattr(held, day.name, value)
         try:
@@ -204,13 +221,21 @@ def correct_days(*, row: Model, days: Mapping[str, date], by: Viewer, now: datet
             raise Refusal(_("这样改和别的记录对不上：%(why)s") % {"why": refusal}) from refusal
 
 
-def tell(label: str, was: str, value: str) -> str:
+def describe_date_correction(label: str, was: str, value: str) -> str:
     """Describe one date correction from its stored label, old value and new value."""
-    said = {"label": _(label), "was": describe(parse(was)), "now": describe(parse(value))}
+    said = {
+        "label": _(label),
+        "was": format_date_with_year(parse_iso_date_or_datetime(was)),
+        "now": format_date_with_year(parse_iso_date_or_datetime(value)),
+    }
     return _("%(label)s：原记 %(was)s，更正为 %(now)s") % said
 
 
-def register_own() -> None:
-    entry_text.register_verb(
-        DAY_CORRECTED, lambda line: (_("更正了日期"), tell(*(line.payload[name] for name in ("label", "was", "now"))))
+def register_entry_text() -> None:
+    entry_text.register_entry_type(
+        DAY_CORRECTED,
+        lambda line: (
+            _("更正了日期"),
+            describe_date_correction(*(line.payload[name] for name in ("label", "was", "now"))),
+        ),
     )

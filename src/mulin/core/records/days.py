@@ -15,27 +15,27 @@ from mulin.core.records.writing import REGISTER
 ZONE = ZoneInfo("Asia/Shanghai")
 
 
-def local_day(at: datetime) -> date:
+def to_local_date(at: datetime) -> date:
     """Return the date of a datetime in Shanghai."""
     return at.astimezone(ZONE).date()
 
 
-def midnight(day: date) -> datetime:
+def start_of_day(day: date) -> datetime:
     """Return the local midnight at which a day begins."""
     return datetime.combine(day, time(), tzinfo=ZONE)
 
 
-def end_of(day: date) -> datetime:
+def end_of_day(day: date) -> datetime:
     """Return the local midnight at which a day ends."""
-    return midnight(day + timedelta(days=1))
+    return start_of_day(day + timedelta(days=1))
 
 
-def day_text(day: date, heads: str, before: str) -> str:
+def build_daily_checksum_input(day: date, heads: str, before: str) -> str:
     """Return the text that a daily checksum is computed from: date, chain heads and the previous checksum."""
     return canon.dumps({"date": day.isoformat(), "heads": json.loads(heads), "before": before})
 
 
-def seal_day(day: date, *, now: datetime) -> Day:
+def record_daily_checksum(day: date, *, now: datetime) -> Day:
     """Seal a day that is over or being closed, with a checksum of the chain heads as they stood at its end.
 
     A day that is already sealed is returned unchanged. Days are sealed in order; earlier unsealed days
@@ -48,31 +48,31 @@ def seal_day(day: date, *, now: datetime) -> Day:
         if before and before.date == day:
             return before
         if REGISTER in heads:
-            last = Entry.objects.filter(at__lt=end_of(day)).order_by("-seq").values_list("seq", "hash").first()
+            last = Entry.objects.filter(at__lt=end_of_day(day)).order_by("-seq").values_list("seq", "hash").first()
             seq, head = last or (0, canon.GENESIS)
             heads[REGISTER] = {"seq": seq, "head": head}
         text = canon.dumps(heads)
-        code = canon.code(day_text(day, text, before.code if before else ""))
+        code = canon.code(build_daily_checksum_input(day, text, before.code if before else ""))
         return Day.objects.create(date=day, heads=text, code=code, sealed_at=now)
 
 
-def seal_until(today: date, *, now: datetime) -> list[Day]:
+def record_missing_daily_checksums(today: date, *, now: datetime) -> list[Day]:
     """Seal every day before today since the last sealed one, or since the register's first entry."""
     sealed_last = Day.objects.order_by("-date").values_list("date", flat=True).first()
     if sealed_last:
         day = sealed_last + timedelta(days=1)
     elif written_first := Entry.objects.order_by("seq").values_list("at", flat=True).first():
-        day = local_day(written_first)
+        day = to_local_date(written_first)
     else:
         return []
     sealed = []
     while day < today:
-        sealed.append(seal_day(day, now=now))
+        sealed.append(record_daily_checksum(day, now=now))
         day += timedelta(days=1)
     return sealed
 
 
-def find_day(typed: str) -> Day | None:
+def find_day_by_checksum(typed: str) -> Day | None:
     """Return the sealed day with a checksum typed from paper, or None."""
     wanted = canon.read_code(typed)
     grouped = "-".join(wanted[start : start + 4] for start in range(0, len(wanted), 4))

@@ -1,6 +1,6 @@
 """The registry of indicator definitions, for the "four distances" and the four outcomes.
 
-Each app registers its own in `AppConfig.ready`. A definition yields one `Case` for each thing it counts;
+Each app registers its own in `AppConfig.ready`. A definition yields one `Observation` for each thing it counts;
 summing, storing and suppressing small counts is the same for all (`core.measuring`, `core.measured`).
 
 A definition in force is never edited. Register it again with the next `version` and its first day.
@@ -18,7 +18,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.records.days import end_of, midnight
+from mulin.core.records.days import end_of_day, start_of_day
 from mulin.core.registry import Registry
 
 Text = str | Promise
@@ -35,22 +35,22 @@ THINGS, DOORS = _("%(n)s 件里有 %(good)s 件。"), _("%(n)s 户里有 %(good)
 PEOPLE = _("%(n)s 位里有 %(good)s 位。")
 
 
-def shifted(day: date, months: int) -> date:
+def shift_month(day: date, months: int) -> date:
     """Return the first day of the month that lies `months` after the month of a day.
 
-    >>> shifted(date(2026, 12, 16), 1), shifted(date(2026, 1, 31), -1)
+    >>> shift_month(date(2026, 12, 16), 1), shift_month(date(2026, 1, 31), -1)
     (datetime.date(2027, 1, 1), datetime.date(2025, 12, 1))
     """
     year, month = divmod(day.year * 12 + day.month - 1 + months, 12)
     return date(year, month + 1, 1)
 
 
-def last_day(month: date) -> date:
-    return shifted(month, 1) - timedelta(days=1)
+def last_day_of_month(month: date) -> date:
+    return shift_month(month, 1) - timedelta(days=1)
 
 
 @dataclass(frozen=True)
-class Span:
+class MonthRange:
     """A range of whole months, both days included; a definition may omit what is not at or below `path`."""
 
     first: date
@@ -61,12 +61,12 @@ class Span:
     @property
     def start(self) -> datetime:
         """Return the first moment of the range."""
-        return midnight(self.first)
+        return start_of_day(self.first)
 
     @property
     def end(self) -> datetime:
         """Return the first moment after the range."""
-        return end_of(self.last)
+        return end_of_day(self.last)
 
     def build_range_lookups(self, column: str) -> dict[str, datetime]:
         """Return the queryset lookups for a datetime column that lies within the range."""
@@ -80,7 +80,7 @@ class Span:
         return found
 
 
-class Case(NamedTuple):
+class Observation(NamedTuple):
     """One item counted by an indicator, at the place of `path`.
 
     `good` is 1 or 0, or the amount of which a median is taken; with None the item is not in the denominator.
@@ -101,7 +101,7 @@ class Case(NamedTuple):
     groups: tuple[str, ...] = ()
 
 
-class Shape(Enum):
+class Aggregation(Enum):
     """The way in which an indicator's months are combined."""
 
     SUMMED = auto()  # what happened in a month; twelve are added up
@@ -110,7 +110,7 @@ class Shape(Enum):
     ASKED = auto()  # a survey, kept in the month in which it ended
 
 
-class Door(NamedTuple):
+class IndicatorLink(NamedTuple):
     """A link to the page where one acts on an indicator, for holders of a permission or for everybody."""
 
     title: Text
@@ -120,7 +120,7 @@ class Door(NamedTuple):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Definition:
+class IndicatorDefinition:
     """The definition of one indicator: its wording and how it is counted.
 
     Attributes
@@ -157,45 +157,47 @@ class Definition:
     of: Text
     nobody: Text
     how: Text
-    count: Callable[[Span], Iterable[Case]]
+    count: Callable[[MonthRange], Iterable[Observation]]
     silent: Text = ""
     lead: bool = False
     caveat: bool = False
-    shape: Shape = Shape.STANDING
+    shape: Aggregation = Aggregation.STANDING
     months: int = 1
     chance: bool = False
     recounted: bool = True
     rows: str = ""
-    doors: tuple[Door, ...] = ()
-    about: Callable[[Span], tuple[str, date, date] | None] | None = None
+    doors: tuple[IndicatorLink, ...] = ()
+    about: Callable[[MonthRange], tuple[str, date, date] | None] | None = None
     version: int = 1
     starts_on: date = date.min
 
 
-_versions: Registry[str, dict[int, Definition]] = Registry()
+_versions: Registry[str, dict[int, IndicatorDefinition]] = Registry()
 
 
-def register(*definitions: Definition) -> None:
+def register(*definitions: IndicatorDefinition) -> None:
     """Register indicator definitions, replacing any of the same key and version."""
     for one in definitions:
         _versions.add(one.key, {**_versions.get(one.key, {}), one.version: one})
 
 
-def holding(month: date) -> list[Definition]:
+def list_indicators_in_force(month: date) -> list[IndicatorDefinition]:
     """Return the version of each indicator that applies to a month, in order of registration."""
     begun = ([one for one in versions.values() if one.starts_on <= month] for versions in _versions.values())
     return [max(some, key=lambda one: one.version) for some in begun if some]
 
 
-def named(key: str, version: int) -> Definition | None:
+def find_indicator_definition(key: str, version: int) -> IndicatorDefinition | None:
     """Return one version of an indicator's definition, or None if this installation no longer has it."""
     return _versions.get(key, {}).get(version)
 
 
-def list_caveats(one: Definition, month: date) -> list[Definition]:
+def list_caveat_indicators(one: IndicatorDefinition, month: date) -> list[IndicatorDefinition]:
     """Return the indicators that must be shown beside the given one, as they reveal how it could be gamed."""
 
-    def subject(it: Definition) -> str:
-        return "survey" if it.shape is Shape.ASKED else it.heading
+    def subject(it: IndicatorDefinition) -> str:
+        return "survey" if it.shape is Aggregation.ASKED else it.heading
 
-    return [it for it in holding(month) if it.caveat and it.key != one.key and subject(it) == subject(one)]
+    return [
+        it for it in list_indicators_in_force(month) if it.caveat and it.key != one.key and subject(it) == subject(one)
+    ]

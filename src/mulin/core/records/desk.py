@@ -12,10 +12,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 from mulin.core.exports import NOBODY
-from mulin.core.fields import DayField, WholeField
-from mulin.core.pages import Request, opens, page
+from mulin.core.fields import DayField, WholeNumberField
+from mulin.core.pages import Request, declare_page_access, may_open_url
 from mulin.core.records import provisions, retention
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import RetentionRule
 from mulin.core.workbench import (
     Action,
@@ -36,56 +36,56 @@ TITLE = gettext_lazy("资料保存期限")
 ROWS = 25
 
 
-class RuleForm(forms.Form):
+class RetentionRuleForm(forms.Form):
     """A form for a retention period: its days, its start date and its legal or local basis."""
 
-    days = WholeField(label=gettext_lazy("留多少天"), min_value=1, max_value=retention.LONGEST)
+    days = WholeNumberField(label=gettext_lazy("留多少天"), min_value=1, max_value=retention.LONGEST)
     starts_on = DayField(label=gettext_lazy("从哪天起"))
     source = forms.CharField(
         label=gettext_lazy("按什么定的"), max_length=200, help_text=gettext_lazy("哪条规定，或者谁在什么会上决定的")
     )
 
 
-def describe_ground(period: retention.Period) -> Cell:
+def build_retention_basis_cell(period: retention.RetentionPeriod) -> Cell:
     """Return the table cell with the basis of a retention period and its legal minimum."""
     kept = period.kept
     floor = _("至少 %(days)s 天：%(law)s") % {"days": kept.floor, "law": kept.floor_source} if kept.floor else ""
     return Cell(period.source, note=floor)
 
 
-def build_period_columns(url_name: str) -> list[Column]:
+def build_retention_columns(url_name: str) -> list[Column]:
     """Return the columns of a list of retention periods; each category links to the URL `url_name`."""
     return [
         Column(gettext_lazy("类别"), lambda one: Cell(one.kept.title, reverse(url_name, args=[one.kept.name]))),
         Column(gettext_lazy("保存期限"), "span", sort="days"),
-        Column(gettext_lazy("依据"), describe_ground, wraps=True),
+        Column(gettext_lazy("依据"), build_retention_basis_cell, wraps=True),
     ]
 
 
-@page(verb="system.run")
-def classes(request: Request) -> HttpResponse:
+@declare_page_access(verb="system.run")
+def list_retention_categories(request: Request) -> HttpResponse:
     """List every category of data with its current retention period."""
     archives = reverse("archives")
     listing = Listing(
         title=TITLE,
         subtitle=_("到期的资料每夜自动删除；档案要两个人经手才销毁。法定的最短期限不能改短。"),
-        rows=list(retention.periods(on=local_day(timezone.now()))),
+        rows=list(retention.list_retention_periods(on=to_local_date(timezone.now()))),
         filters=[SearchFilter(_("类别"), ["kept__title"], storable=True)],
-        columns=build_period_columns("records:kept"),
+        columns=build_retention_columns("records:kept"),
         export=Export(NOBODY),
-        links=[Link(_("到期档案"), archives)] if opens(archives, request.viewer) else [],
+        links=[Link(_("到期档案"), archives)] if may_open_url(archives, request.viewer) else [],
     )
     return serve_list(request, listing, "workbench/list_with_provisions.html", {"provisions": provisions.RETENTION})
 
 
-@page(verb="system.run", post=True)
-def one_class(request: Request, name: str) -> HttpResponse:
+@declare_page_access(verb="system.run", post=True)
+def edit_retention_period(request: Request, name: str) -> HttpResponse:
     """Show a data category with what would be deleted tonight, and preview or change its retention period."""
-    kept = retention.find(name)
+    kept = retention.find_retention_category(name)
     if kept is None:
         raise Http404
     now = timezone.now()
-    period = retention.Period(kept, retention.rule_of(name, on=local_day(now)))
+    period = retention.RetentionPeriod(kept, retention.find_retention_rule(name, on=to_local_date(now)))
     rules = RetentionRule.objects.filter(kind=kept.name).order_by("-starts_on", "-pk")[:ROWS]
     tried: dict[str, int] = {}
     record = Record(
@@ -99,7 +99,7 @@ def one_class(request: Request, name: str) -> HttpResponse:
             "kept": kept,
             "period": period,
             "provisions": provisions.ARCHIVES if kept.archive else (),
-            "tonight": retention.count(retention.due(kept, now=now)),
+            "tonight": retention.count_expired_rows(retention.list_expired_rows(kept, now=now)),
             "history": [
                 TimelineItem(
                     rule.starts_on,
@@ -114,13 +114,15 @@ def one_class(request: Request, name: str) -> HttpResponse:
     )
     action = Action(
         _("修改保存期限"),
-        lambda form: retention.set_rule(kept=kept, by=request.viewer, now=now, **form.cleaned_data),
-        partial(RuleForm, initial={"days": period.days, "starts_on": local_day(now)}),
+        lambda form: retention.create_retention_rule(kept=kept, by=request.viewer, now=now, **form.cleaned_data),
+        partial(RetentionRuleForm, initial={"days": period.days, "starts_on": to_local_date(now)}),
         note="" if kept.archive else _("过了这个天数的，夜里就删掉，找不回来。"),
         fields="records/kept_form.html",
     )
-    if "try" in request.POST and (form := RuleForm(request.POST)).is_valid():
+    if "try" in request.POST and (form := RetentionRuleForm(request.POST)).is_valid():
         days = form.cleaned_data["days"]
-        tried.update(days=days, count=retention.count(retention.due(kept, now=now, days=days)))
+        tried.update(
+            days=days, count=retention.count_expired_rows(retention.list_expired_rows(kept, now=now, days=days))
+        )
         return render_action(request, record, action, "change", form)
     return serve_record(request, record, {"change": action}, next_step="change")

@@ -7,42 +7,42 @@ from collections.abc import Callable, Iterable
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 from mulin.core.registry import Registry
 
-PASSER_BY = "passer-by"
-WITHOUT_SLIP = frozenset({"heard", "slip_issued"})  # the slip comes of these
+ANONYMOUS_ACTOR = "passer-by"
+TYPES_BEFORE_RECEIPT = frozenset({"heard", "slip_issued"})  # the slip comes of these
 
-Teller = Callable[[Line], tuple[str, str]]
-_tellers: Registry[str, Teller] = Registry()
-_of_any_thread: Registry[str, Teller] = Registry()
-_residents: Registry[str, str | Promise] = Registry()
+EntryDescriber = Callable[[EntryData], tuple[str, str]]
+_describers_by_kind: Registry[str, EntryDescriber] = Registry()
+_describers_by_type: Registry[str, EntryDescriber] = Registry()
+_resident_labels: Registry[str, str | Promise] = Registry()
 
 
-def register(kinds: Iterable[str], teller: Teller) -> None:
+def register(kinds: Iterable[str], teller: EntryDescriber) -> None:
     """Register the function that gives a sentence and detail text for the entries of these kinds of thread."""
     for kind in kinds:
-        _tellers.add(kind, teller)
+        _describers_by_kind.add(kind, teller)
 
 
-def register_verb(verb: str, teller: Teller) -> None:
+def register_entry_type(verb: str, teller: EntryDescriber) -> None:
     """Register the function that describes an entry type which can occur on any kind of thread."""
-    _of_any_thread.add(verb, teller)
+    _describers_by_type.add(verb, teller)
 
 
 def register_resident_label(kind: str, name: str | Promise) -> None:
     """Register the label for a resident who writes on this kind of thread, in place of "reporter"."""
-    _residents.add(kind, name)
+    _resident_labels.add(kind, name)
 
 
-def resident(line: Line, kind: str = "") -> str:
+def get_resident_label(line: EntryData, kind: str = "") -> str:
     """Return the anonymous label of the resident behind an entry, such as "reporter" or "receipt holder"."""
-    if kind in _residents:
-        return str(_residents[kind])
-    return _("凭回执的人") if line.actor == PASSER_BY and line.verb not in WITHOUT_SLIP else _("反映人")
+    if kind in _resident_labels:
+        return str(_resident_labels[kind])
+    return _("凭回执的人") if line.actor == ANONYMOUS_ACTOR and line.verb not in TYPES_BEFORE_RECEIPT else _("反映人")
 
 
-def tell(kind: str, line: Line) -> tuple[str, str]:
+def describe_entry(kind: str, line: EntryData) -> tuple[str, str]:
     """Return the sentence and the detail text of one register entry.
 
     Raises
@@ -50,4 +50,4 @@ def tell(kind: str, line: Line) -> tuple[str, str]:
     LookupError
         Nobody tells threads of that kind.
     """
-    return (_of_any_thread.get(line.verb) or _tellers[kind])(line)
+    return (_describers_by_type.get(line.verb) or _describers_by_kind[kind])(line)

@@ -21,7 +21,7 @@ Text = str | Promise
 
 
 @dataclass(frozen=True)
-class Figure:
+class QuotableFigure:
     """A statistic counted at and below a place, between two days, both included.
 
     Attributes
@@ -40,22 +40,22 @@ class Figure:
     title: Text
     ask: Callable[[str, date, date], int | None]
     rows: Callable[[str, date, date], QuerySet[Thread]] | None = None
-    against: Figure | None = None
+    against: QuotableFigure | None = None
 
 
-_figures: Registry[str, Figure] = Registry()
+_figures: Registry[str, QuotableFigure] = Registry()
 
 
-def register(figure: Figure) -> None:
+def register(figure: QuotableFigure) -> None:
     """Register a quotable statistic, replacing one of the same key."""
     _figures.add(figure.key, figure)
 
 
-def every() -> list[Figure]:
+def list_quotable_figures() -> list[QuotableFigure]:
     """Return every quotable statistic, in order of registration."""
     return list(_figures.values())
 
 
-def named(key: str) -> Figure | None:
+def find_quotable_figure(key: str) -> QuotableFigure | None:
     """Return the quotable statistic with this key, or None if no installed app provides it."""
     return _figures.get(key)

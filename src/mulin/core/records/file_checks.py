@@ -9,7 +9,7 @@ from mulin.core.records.checks import Finding
 from mulin.core.records.models import Attachment
 
 
-def find_missing() -> Iterator[Finding]:
+def verify_attachment_files() -> Iterator[Finding]:
     """Yield a note for each attachment file that is missing or of the wrong size; the register is still intact."""
     rows = list(Attachment.objects.order_by("pk").values_list("thread__number", "path", "size"))
     sizes = {file.name: file.size for file in storage.list_files()}

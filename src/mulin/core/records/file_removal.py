@@ -13,33 +13,35 @@ from django.utils.translation import gettext_lazy
 from mulin.core import jobs, storage
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.models import Job, State
-from mulin.core.jobs.work import Work
+from mulin.core.jobs.work import JobRun
 
 KIND = "files.delete"
 ATTEMPTS = 30_000  # years, at one an hour: an erasure is not given up
-REST = 30  # seconds after a failure in which deleting is left to the worker, so that no page waits for each file
+BACKOFF_SECONDS = (
+    30  # seconds after a failure in which deleting is left to the worker, so that no page waits for each file
+)
 log = logging.getLogger(__name__)
 _failed_at: dict[str, float] = {}
 
 
-def delete_on_commit(*names: str, now: datetime) -> None:
+def delete_files_on_commit(*names: str, now: datetime) -> None:
     """Delete files when the transaction commits; a name that ends in a dot matches every extension.
 
     With an object store a job is queued in the transaction, so a server that dies before deleting loses nothing.
     """
-    job = None if storage.is_local() else _ask(names, now)
+    job = None if storage.is_storage_local() else _enqueue_file_deletion(names, now)
 
     def attempt() -> None:
-        where = storage.get_backend().describe()
-        if job and time.monotonic() - _failed_at.get(where, -REST) < REST:
+        where = storage.get_storage_backend().describe()
+        if job and time.monotonic() - _failed_at.get(where, -BACKOFF_SECONDS) < BACKOFF_SECONDS:
             return
         try:
-            _delete(names)
+            _delete_files(names)
         except (storage.StorageUnavailable, OSError):
             log.exception("deleting a file failed; the worker tries again")
             _failed_at[where] = time.monotonic()
             if job is None:
-                _ask(names, now)
+                _enqueue_file_deletion(names, now)
         else:
             if job:
                 # The files are gone, so the job that was queued as a fallback is not needed.
@@ -48,20 +50,20 @@ def delete_on_commit(*names: str, now: datetime) -> None:
     transaction.on_commit(attempt, robust=True)
 
 
-def _ask(names: Sequence[str], now: datetime) -> Job:
-    return jobs.ask(KIND, by=SYSTEM, now=now, facts={"names": list(names)})
+def _enqueue_file_deletion(names: Sequence[str], now: datetime) -> Job:
+    return jobs.enqueue_job(KIND, by=SYSTEM, now=now, facts={"names": list(names)})
 
 
-def _delete(names: Sequence[str]) -> None:
+def _delete_files(names: Sequence[str]) -> None:
     for name in names:
         for one in [file.name for file in storage.list_files(name)] if name.endswith(".") else [name]:
-            storage.delete(one)
+            storage.delete_file(one)
 
 
-def _run(work: Work) -> None:
+def _run_file_deletion_job(work: JobRun) -> None:
     with work.held():
-        _delete(work.facts["names"])
+        _delete_files(work.facts["names"])
 
 
-def register() -> None:
-    jobs.register(KIND, _run, title=gettext_lazy("删除文件"), attempts=ATTEMPTS)
+def register_file_deletion_job() -> None:
+    jobs.register(KIND, _run_file_deletion_job, title=gettext_lazy("删除文件"), attempts=ATTEMPTS)

@@ -12,19 +12,19 @@ from django.core.cache import cache
 from django.utils.safestring import SafeString
 from django.utils.translation import get_language
 
-from mulin.core.practices.state import get_switches
-from mulin.core.records.queries import as_of, head
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.records.queries import get_register_head, pin_register_head
 
 SECONDS = 60
 
 
-def built(name: str, make: Callable[[], SafeString]) -> SafeString:
+def get_cached_fragment(name: str, make: Callable[[], SafeString]) -> SafeString:
     """Return a cached HTML fragment, building it if needed; `make` must not depend on the viewer."""
-    state = head()
-    key = f"mulin.built.{state}.{get_switches().seq}.{get_language()}.{sha256(name.encode()).hexdigest()}"
+    state = get_register_head()
+    key = f"mulin.built.{state}.{get_feature_switches().seq}.{get_language()}.{sha256(name.encode()).hexdigest()}"
     found: SafeString | None = cache.get(key)
     if found is None:
-        with as_of(state):
+        with pin_register_head(state):
             found = make()
         cache.set(key, found, SECONDS)
     return found

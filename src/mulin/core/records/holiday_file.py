@@ -8,21 +8,21 @@ from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
-from mulin.core.records.calendar import Entered
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.calendar import EnteredDay
+from mulin.core.refusals import Refusal, require
 
 YEARS = range(2000, 2101)
 
 
-class Year(NamedTuple):
+class HolidayYear(NamedTuple):
     """The days of one year's holiday notice, and where it was published."""
 
     year: int
-    days: list[Entered]
+    days: list[EnteredDay]
     source: str
 
 
-def read(data: bytes | str) -> Year:
+def parse_holiday_file(data: bytes | str) -> HolidayYear:
     """Parse a holiday-cn file such as `2027.json`."""
     wrong = _("这不是 holiday-cn 的年度文件：里面要有 year、papers 和 days，每一天要有 name、date 和 isOffDay。")
     try:
@@ -31,7 +31,9 @@ def read(data: bytes | str) -> Year:
         rows = [(date.fromisoformat(day["date"]), day["isOffDay"], day["name"]) for day in whole["days"]]
     except (ValueError, TypeError, KeyError, RecursionError) as fault:
         raise Refusal(wrong) from fault
-    need(isinstance(year, int) and year in YEARS and source.isprintable(), wrong)
-    need(all(isinstance(off, bool) and isinstance(name, str) and name.isprintable() for _day, off, name in rows), wrong)
-    need(rows, _("文件里还没有 %(year)s 年的日子，请等通知出来以后再取一份。") % {"year": year})
-    return Year(year, [Entered(day, not off, name if off else "调休上班") for day, off, name in rows], source)
+    require(isinstance(year, int) and year in YEARS and source.isprintable(), wrong)
+    require(
+        all(isinstance(off, bool) and isinstance(name, str) and name.isprintable() for _day, off, name in rows), wrong
+    )
+    require(rows, _("文件里还没有 %(year)s 年的日子，请等通知出来以后再取一份。") % {"year": year})
+    return HolidayYear(year, [EnteredDay(day, not off, name if off else "调休上班") for day, off, name in rows], source)

@@ -19,11 +19,11 @@ LABOUR = gettext_noop("劳动节")
 DRAGON_BOAT = gettext_noop("端午节")
 MID_AUTUMN = gettext_noop("中秋节")
 NATIONAL = gettext_noop("国庆节")
-BOTH = gettext_noop("国庆节、中秋节")
+NATIONAL_AND_MID_AUTUMN = gettext_noop("国庆节、中秋节")
 
 
 @dataclass(frozen=True)
-class Notice:
+class HolidayNotice:
     """One year's official holiday notice: its source, the holidays and the make-up working days."""
 
     year: int
@@ -46,7 +46,7 @@ class Notice:
 
 
 NOTICES = (
-    Notice(
+    HolidayNotice(
         2024,
         "国务院办公厅关于2024年部分节假日安排的通知（国办发明电〔2023〕7号）",
         (
@@ -60,7 +60,7 @@ NOTICES = (
         ),
         ("02-04", "02-18", "04-07", "04-28", "05-11", "09-14", "09-29", "10-12"),
     ),
-    Notice(
+    HolidayNotice(
         2025,
         "国务院办公厅关于2025年部分节假日安排的通知（国办发明电〔2024〕12号）",
         (
@@ -69,11 +69,11 @@ NOTICES = (
             (QINGMING, "04-04", "04-06"),
             (LABOUR, "05-01", "05-05"),
             (DRAGON_BOAT, "05-31", "06-02"),
-            (BOTH, "10-01", "10-08"),
+            (NATIONAL_AND_MID_AUTUMN, "10-01", "10-08"),
         ),
         ("01-26", "02-08", "04-27", "09-28", "10-11"),
     ),
-    Notice(
+    HolidayNotice(
         2026,
         "国务院办公厅关于2026年部分节假日安排的通知（2025年11月4日）",
         (
@@ -87,7 +87,7 @@ NOTICES = (
         ),
         ("01-04", "02-14", "02-28", "05-09", "09-20", "10-10"),
     ),
-    Notice(
+    HolidayNotice(
         2027,
         "国务院办公厅关于2027年部分节假日安排的通知（据 holiday-cn 数据集）",
         (

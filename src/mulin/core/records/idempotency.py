@@ -9,11 +9,11 @@ from django.db import connection
 from mulin.core.records.models import Once
 
 # in one statement each, which both databases understand and Django cannot say, or takes long to write
-_TAKE = "INSERT INTO records_once (key, at, result) VALUES (%s, %s, '') ON CONFLICT (key) DO NOTHING"
-_SETTLE = "UPDATE records_once SET result = %s WHERE key = %s"
+_CLAIM_SQL = "INSERT INTO records_once (key, at, result) VALUES (%s, %s, '') ON CONFLICT (key) DO NOTHING"
+_STORE_RESULT_SQL = "UPDATE records_once SET result = %s WHERE key = %s"
 
 
-def claim(key: str, *, now: datetime) -> str | None:
+def claim_form_token(key: str, *, now: datetime) -> str | None:
     """Claim a form token; return None if it was unused, otherwise the result stored by its first use.
 
     Two requests with one token: the second waits for the first one's transaction on PostgreSQL and on SQLite.
@@ -22,17 +22,17 @@ def claim(key: str, *, now: datetime) -> str | None:
     if not key:
         return None
     with connection.cursor() as cursor:
-        cursor.execute(_TAKE, [key, connection.ops.adapt_datetimefield_value(now)])
+        cursor.execute(_CLAIM_SQL, [key, connection.ops.adapt_datetimefield_value(now)])
         return Once.objects.get(key=key).result if cursor.rowcount == 0 else None
 
 
-def is_used(key: str) -> bool:
+def is_form_token_used(key: str) -> bool:
     """Return whether an action was already done with this form token."""
     return bool(key) and Once.objects.filter(key=key).exists()
 
 
-def settle(key: str, result: str) -> None:
+def store_form_token_result(key: str, result: str) -> None:
     """Store an action's result under its form token, for a repeated submission to return."""
     if key:
         with connection.cursor() as cursor:
-            cursor.execute(_SETTLE, [result, key])
+            cursor.execute(_STORE_RESULT_SQL, [result, key])

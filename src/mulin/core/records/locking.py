@@ -9,13 +9,13 @@ from django.db import InterfaceError, OperationalError, connection
 from django.db.models import Model
 from django.http import Http404
 
-from mulin.core.records.standby import is_refused_write
+from mulin.core.records.standby import is_read_only_error
 from mulin.core.storage import StorageUnavailable
 
 AnyModel = TypeVar("AnyModel", bound=Model)
 
 
-def locked(model: type[AnyModel], *joins: str, **lookup: Any) -> AnyModel | None:
+def lock_row(model: type[AnyModel], *joins: str, **lookup: Any) -> AnyModel | None:
     """Lock the row that matches the lookup, then read it with its joins; return None if there is none.
 
     In a single query PostgreSQL would find nothing if the row's foreign key changed during the wait.
@@ -27,37 +27,37 @@ def locked(model: type[AnyModel], *joins: str, **lookup: Any) -> AnyModel | None
     return rows.select_related(*joins).get(pk=found[0]) if found else None
 
 
-def locked_or_404(model: type[AnyModel], *joins: str, **lookup: Any) -> AnyModel:
+def lock_row_or_404(model: type[AnyModel], *joins: str, **lookup: Any) -> AnyModel:
     """Lock and return the row that matches the lookup, with its joins, or raise Http404."""
-    row = locked(model, *joins, **lookup)
+    row = lock_row(model, *joins, **lookup)
     if row is None:
         raise Http404
     return row
 
 
-def save_locked(rows: Sequence[Model], fields: list[str]) -> None:
+def bulk_save_locked_rows(rows: Sequence[Model], fields: list[str]) -> None:
     """Save some fields of many rows that the transaction has locked; `bulk_update` takes ten times as long."""
     if rows:
         manager = type(rows[0])._base_manager  # noqa: SLF001 - public by name
         manager.bulk_create(rows, update_conflicts=True, unique_fields=["pk"], update_fields=fields)
 
 
-def causes(fault: BaseException | None) -> Iterator[BaseException]:
+def iter_exception_chain(fault: BaseException | None) -> Iterator[BaseException]:
     """Yield an exception and each exception that caused it."""
     while fault is not None:
         yield fault
         fault = fault.__cause__ or fault.__context__
 
 
-def passing(fault: BaseException) -> bool:
+def is_transient_error(fault: BaseException) -> bool:
     """Return whether a retry may help: the database was locked, unreachable, a standby, or disconnected.
 
     This does not mean that nothing was saved: the answer to a COMMIT can be lost. SQLite's plain
     `SQLITE_ERROR` (no such table, say) is a bug and is not transient.
     """
-    found = list(causes(fault))
+    found = list(iter_exception_chain(fault))
     if any(isinstance(one, StorageUnavailable) for one in found):  # the store of files is waited for likewise
         return True
     if any(getattr(one, "sqlite_errorname", "") == "SQLITE_ERROR" for one in found):
         return False
-    return any(isinstance(one, OperationalError | InterfaceError) or is_refused_write(one) for one in found)
+    return any(isinstance(one, OperationalError | InterfaceError) or is_read_only_error(one) for one in found)

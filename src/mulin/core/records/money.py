@@ -22,18 +22,18 @@ from mulin import canon
 from mulin.core import costs
 from mulin.core.gate import Viewer
 from mulin.core.records import attachments, checks, entry_text, idempotency
-from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked_or_404
+from mulin.core.records.days import to_local_date
+from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Attachment, Entry, Money, Thread
-from mulin.core.records.writing import Line, Writer, writing
-from mulin.core.refusals import need
+from mulin.core.records.writing import EntryData, RegisterWriter, write_to_register
+from mulin.core.refusals import require
 
 VERB = "money"
 LONGEST = 120  # of `what`
 
 
 @dataclass(frozen=True)
-class Kind:
+class MoneyCategory:
     """One of an app's categories of money: its title, and whether it is income."""
 
     title: str | Promise
@@ -41,7 +41,7 @@ class Kind:
 
 
 @dataclass(frozen=True)
-class Sum:
+class MoneyLineInput:
     """A line of income or expense to record; `what` and the receipt are shown to whoever sees the thread."""
 
     kind: str
@@ -55,7 +55,7 @@ class Sum:
 
 
 @dataclass(frozen=True)
-class Totals:
+class MoneyTotals:
     """Total income and expenses, in fen."""
 
     came: int
@@ -67,7 +67,7 @@ class Totals:
         return self.came - self.went
 
 
-def _facts(row: Money) -> dict[str, Any]:
+def _build_money_payload(row: Money) -> dict[str, Any]:
     """Return the entry payload for a money line; typed text is included only as a hash."""
     return {
         "id": str(row.uuid),
@@ -82,24 +82,26 @@ def _facts(row: Money) -> dict[str, Any]:
     }
 
 
-def _write(writer: Writer, rows: Sequence[Money]) -> None:
+def _insert_money_lines(writer: RegisterWriter, rows: Sequence[Money]) -> None:
     by_thread: dict[int, list[Money]] = {}
     for row in rows:
-        need(len(row.what) <= LONGEST, _("说明最多 %(n)s 个字。") % {"n": LONGEST})
+        require(len(row.what) <= LONGEST, _("说明最多 %(n)s 个字。") % {"n": LONGEST})
         by_thread.setdefault(row.thread_id, []).append(row)
     Money.objects.bulk_create(rows)
     for some in by_thread.values():
-        writer.add_entry(some[0].thread, VERB, {"lines": [_facts(row) for row in some]})
+        writer.add_entry(some[0].thread, VERB, {"lines": [_build_money_payload(row) for row in some]})
 
 
-def record_all(sums: Iterable[tuple[Thread, Sum]], *, by: Viewer, now: datetime, key: str = "") -> list[Money]:
+def record_money_for_threads(
+    sums: Iterable[tuple[Thread, MoneyLineInput]], *, by: Viewer, now: datetime, key: str = ""
+) -> list[Money]:
     """Record money lines of several threads, with one entry per thread; a repeated form token records none."""
-    listed, today = list(sums), local_day(now)
+    listed, today = list(sums), to_local_date(now)
     for _thread, one in listed:
-        need(0 < one.fen <= costs.LARGEST, _("金额要大于零，最多十亿元。"))
-        need(one.planned or one.day <= today, _("这一天还没到。钱真的收了、付了以后再记。"))
-    with writing(by=by, now=now) as writer:
-        if idempotency.claim(key, now=now) is not None:
+        require(0 < one.fen <= costs.LARGEST, _("金额要大于零，最多十亿元。"))
+        require(one.planned or one.day <= today, _("这一天还没到。钱真的收了、付了以后再记。"))
+    with write_to_register(by=by, now=now) as writer:
+        if idempotency.claim_form_token(key, now=now) is not None:
             return []
         rows = [
             Money(
@@ -113,64 +115,74 @@ def record_all(sums: Iterable[tuple[Thread, Sum]], *, by: Viewer, now: datetime,
                 about=one.about,
                 receipt=None
                 if one.receipt is None
-                else attachments.keep(thread, one.receipt, role="receipt", audience=Attachment.PUBLIC, now=now),
+                else attachments.create_attachment(
+                    thread, one.receipt, role="receipt", audience=Attachment.PUBLIC, now=now
+                ),
                 at=now,
             )
             for thread, one in listed
         ]
-        _write(writer, rows)
+        _insert_money_lines(writer, rows)
     return rows
 
 
-def record(thread: Thread, sums: Iterable[Sum], *, by: Viewer, now: datetime, key: str = "") -> list[Money]:
-    """Record money lines of one thread, as `record_all` does."""
-    return record_all(((thread, one) for one in sums), by=by, now=now, key=key)
+def record_money_lines(
+    thread: Thread, sums: Iterable[MoneyLineInput], *, by: Viewer, now: datetime, key: str = ""
+) -> list[Money]:
+    """Record money lines of one thread, as `record_money_for_threads` does."""
+    return record_money_for_threads(((thread, one) for one in sums), by=by, now=now, key=key)
 
 
-def counter(thread: Thread, uuid: str, *, why: str, by: Viewer, now: datetime, key: str = "") -> Money | None:
+def reverse_money_line(
+    thread: Thread, uuid: str, *, why: str, by: Viewer, now: datetime, key: str = ""
+) -> Money | None:
     """Cancel a money line by a reversing line of the same date, so that the sum of any period is right."""
-    with writing(by=by, now=now) as writer:
-        if idempotency.claim(key, now=now) is not None:
+    with write_to_register(by=by, now=now) as writer:
+        if idempotency.claim_form_token(key, now=now) is not None:
             return None
-        wrong = locked_or_404(Money, uuid=uuid, thread=thread)
-        need(why.strip(), _("请写明错在哪里。"))
-        need(wrong.counters_id is None, _("这一笔本身就是冲销。要恢复原来那一笔，请重新记一次。"))
-        need(not Money.objects.filter(counters=wrong).exists(), _("这一笔已经冲销过了。"))
+        wrong = lock_row_or_404(Money, uuid=uuid, thread=thread)
+        require(why.strip(), _("请写明错在哪里。"))
+        require(wrong.counters_id is None, _("这一笔本身就是冲销。要恢复原来那一笔，请重新记一次。"))
+        require(not Money.objects.filter(counters=wrong).exists(), _("这一笔已经冲销过了。"))
         same = {name: getattr(wrong, name) for name in ("incoming", "planned", "kind", "day", "about")}
         row = Money(thread=thread, fen=-wrong.fen, what=why.strip(), counters=wrong, at=now, **same)
-        _write(writer, [row])
+        _insert_money_lines(writer, [row])
     return row
 
 
-def lines(*threads: Thread) -> QuerySet[Money]:
+def list_money_lines(*threads: Thread) -> QuerySet[Money]:
     """Return the money lines of threads by date, with receipts; the caller has checked that they are visible."""
     return Money.objects.filter(thread__in=threads).select_related("receipt").order_by("day", "pk")
 
 
-def standing(rows: Iterable[Money]) -> list[Money]:
+def list_unreversed_lines(rows: Iterable[Money]) -> list[Money]:
     """Return the money lines that are neither reversals nor reversed by one of the given rows."""
     listed = list(rows)
     cancelled = {row.counters_id for row in listed}
     return [row for row in listed if row.counters_id is None and row.pk not in cancelled]
 
 
-def totals(rows: Iterable[Money], *, planned: bool = False) -> Totals:
+def compute_money_totals(rows: Iterable[Money], *, planned: bool = False) -> MoneyTotals:
     """Return total income and expenses of the actual lines, or of the planned ones."""
     counted = [row for row in rows if row.planned == planned]
-    return Totals(sum(row.fen for row in counted if row.incoming), sum(row.fen for row in counted if not row.incoming))
+    return MoneyTotals(
+        sum(row.fen for row in counted if row.incoming), sum(row.fen for row in counted if not row.incoming)
+    )
 
 
-def table(rows: Iterable[Money], kinds: Mapping[str, Kind], *, planned: bool = False) -> dict[str, Any]:
-    """Return the `table` context of `records/money.html`: the actual or planned lines and their totals."""
+def build_money_table(
+    rows: Iterable[Money], kinds: Mapping[str, MoneyCategory], *, planned: bool = False
+) -> dict[str, Any]:
+    """Return the `build_money_table` context of `records/money.html`: the actual or planned lines and their totals."""
     shown = [row for row in rows if row.planned == planned]
     cancelled = {row.counters_id for row in shown}
     return {
         "rows": [(row, kinds[row.kind].title, row.pk in cancelled) for row in shown],
-        "totals": totals(shown, planned=planned),
+        "totals": compute_money_totals(shown, planned=planned),
     }
 
 
-def tell(line: Line) -> tuple[str, str]:
+def describe_money_entry(line: EntryData) -> tuple[str, str]:
     """Return the public register's sentence for an entry that records money."""
     said = line.payload["lines"]
     if said[0]["counters"]:
@@ -180,7 +192,7 @@ def tell(line: Line) -> tuple[str, str]:
     return ngettext("记了 %(n)s 笔收支", "记了 %(n)s 笔收支", len(said)) % {"n": len(said)}, ""
 
 
-def _check() -> Iterator[int | checks.Finding]:
+def _verify_money_lines() -> Iterator[int | checks.Finding]:
     """Verify that money lines match their entries and none is missing; a redacted receipt may be absent."""
     said = {
         one["id"]: (number, one)
@@ -193,13 +205,13 @@ def _check() -> Iterator[int | checks.Finding]:
         number, facts = said.pop(str(row.uuid), ("", {}))
         if row.receipt is None and facts.get("receipt") in removed:
             facts["receipt"] = ""
-        if (number, facts) != (row.thread.number, _facts(row)):
+        if (number, facts) != (row.thread.number, _build_money_payload(row)):
             yield checks.Finding(row.thread.number, f"{row.day} 的一笔收支和台账对不上")
         yield 1
     for number, facts in said.values():
         yield checks.Finding(number, f"台账记着 {facts['day']} 的一笔收支，如今不见了")
 
 
-def register() -> None:
-    checks.register(checks.Check("收支", Money.objects.count, _check))
-    entry_text.register_verb(VERB, tell)
+def register_money_checks_and_text() -> None:
+    checks.register(checks.Check("收支", Money.objects.count, _verify_money_lines))
+    entry_text.register_entry_type(VERB, describe_money_entry)

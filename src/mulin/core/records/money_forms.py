@@ -30,7 +30,7 @@ class MoneyForm(forms.Form):
     )
     key = TokenField()
 
-    def __init__(self, *args: Any, kinds: Mapping[str, money.Kind], **kwargs: Any) -> None:
+    def __init__(self, *args: Any, kinds: Mapping[str, money.MoneyCategory], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.kinds = kinds
         groups = [
@@ -39,10 +39,10 @@ class MoneyForm(forms.Form):
         ]
         self.fields["kind"].choices = [("", _("请选择")), *(one for one in groups if one[1])]  # type: ignore[attr-defined]
 
-    def build_money_line(self, about: str = "") -> money.Sum:
-        """Return the valid form's data as a line for `money.record`."""
+    def build_money_line(self, about: str = "") -> money.MoneyLineInput:
+        """Return the valid form's data as a line for `money.record_money_lines`."""
         said = self.cleaned_data
-        return money.Sum(
+        return money.MoneyLineInput(
             kind=said["kind"],
             fen=said["fen"],
             day=said["day"],
@@ -53,8 +53,8 @@ class MoneyForm(forms.Form):
         )
 
 
-class CounterForm(forms.Form):
-    """A form to choose a mistaken money line; `line`, `why` and `key` are for `money.counter`."""
+class MoneyReversalForm(forms.Form):
+    """A form to choose a mistaken money line; `line`, `why` and `key` are for `money.reverse_money_line`."""
 
     line = forms.ChoiceField(label=_("哪一笔记错了"))
     why = forms.CharField(
@@ -66,11 +66,11 @@ class CounterForm(forms.Form):
         super().__init__(*args, **kwargs)
         listed = list(rows)
         # a second press names a line that the first has cancelled; the action answers for that
-        offered = listed if self.is_bound else money.standing(listed)
+        offered = listed if self.is_bound else money.list_unreversed_lines(listed)
         self.fields["line"].choices = [  # type: ignore[attr-defined]
             ("", _("请选择")),
             *(
-                (str(row.uuid), f"{_('预算') if row.planned else row.day} {costs.said(row.fen)} {row.what}")
+                (str(row.uuid), f"{_('预算') if row.planned else row.day} {costs.format_amount(row.fen)} {row.what}")
                 for row in offered[::-1]
                 if row.fen > 0
             ),

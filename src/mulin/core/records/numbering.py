@@ -11,7 +11,7 @@ from django.db import connection
 from django.utils.translation import gettext as _
 
 from mulin.core.refusals import Refusal
-from mulin.core.typed import plain
+from mulin.core.typed import normalize_input
 
 PATTERN = re.compile(r"([A-Z]{2,8})-(\d{4})-(\d{6,})-(\d)")
 _TYPED = re.compile(r"([A-Z]{2,8})([0-9]{4})([0-9]{6,})([0-9])")
@@ -21,10 +21,10 @@ class BadNumber(Refusal, ValueError):  # noqa: N818 - named by what it is
     """Raised when typed text is no valid register number; the message says why."""
 
 
-def check_digit(text: str) -> str:
+def compute_check_digit(text: str) -> str:
     """Return the check digit for the rest of a register number.
 
-    >>> check_digit("GH-2026-000123")
+    >>> compute_check_digit("GH-2026-000123")
     '7'
     """
     digits = "".join(str(int(sign, 36)) for sign in text if sign.isalnum())
@@ -35,13 +35,13 @@ def check_digit(text: str) -> str:
     return str((11 - carry) % 10)
 
 
-def compose(place_code: str, year: int, running: int) -> str:
+def format_register_number(place_code: str, year: int, running: int) -> str:
     """Format a register number from place code, year and running number, with its check digit."""
     body = f"{place_code}-{year}-{running:06d}"
-    return f"{body}-{check_digit(body)}"
+    return f"{body}-{compute_check_digit(body)}"
 
 
-def parse(typed: str) -> str:
+def parse_register_number(typed: str) -> str:
     """Return a typed register number in canonical form, ignoring spaces, dashes, case and character width.
 
     Raises
@@ -49,11 +49,11 @@ def parse(typed: str) -> str:
     BadNumber
         It is no register number, or one sign is wrong.
     """
-    match = _TYPED.fullmatch(re.sub(r"[\s._-]+", "", plain(typed)).upper())
+    match = _TYPED.fullmatch(re.sub(r"[\s._-]+", "", normalize_input(typed)).upper())
     if match is None:
         raise BadNumber(_("这不像一个编号。编号的样子是 GH-2026-000123-7，印在回执最上面。"))
     text = "-".join(match.groups())
-    if check_digit(text[:-2]) != text[-1]:
+    if compute_check_digit(text[:-2]) != text[-1]:
         raise BadNumber(_("编号里有一个字不对，请对照回执再看一遍。"))
     return text
 
@@ -64,14 +64,14 @@ _NEXT = """
 """
 
 
-def next_number(place_code: str, year: int) -> str:
+def allocate_register_number(place_code: str, year: int) -> str:
     """Allocate the next register number of a place and year; concurrent callers wait for the transaction."""
-    return next_numbers(place_code, year, 1)[0]
+    return allocate_register_numbers(place_code, year, 1)[0]
 
 
-def next_numbers(place_code: str, year: int, many: int) -> list[str]:
+def allocate_register_numbers(place_code: str, year: int, many: int) -> list[str]:
     """Allocate `many` consecutive register numbers of a place and year."""
     with connection.cursor() as cursor:  # in one statement, which both databases understand and Django cannot say
         cursor.execute(_NEXT, [place_code, year, many])
         (last,) = cursor.fetchone()
-    return [compose(place_code, year, running) for running in range(last - many + 1, last + 1)]
+    return [format_register_number(place_code, year, running) for running in range(last - many + 1, last + 1)]

@@ -19,23 +19,23 @@ from django.db.models.query import EmptyQuerySet
 from django.utils.functional import Promise
 
 from mulin.core.gate import Viewer
-from mulin.core.practices.registry import find_owner
-from mulin.core.practices.state import Switches, get_switches
-from mulin.core.records.days import local_day
+from mulin.core.practices.registry import find_owning_feature
+from mulin.core.practices.state import FeatureSwitches, get_feature_switches
+from mulin.core.records.days import to_local_date
 from mulin.core.registry import DeprecatedList, Registry
 
 Column = str | Expression
 
 
 class Sign:
-    """A deprecated placeholder without effect, which apps written for 0.2.0 still pass to `Kind` and `Recusal`."""
+    """A deprecated placeholder without effect, which apps written for 0.2.0 still pass to `TaskType` and `Recusal`."""
 
     def __init__(self, *_args: object, **_kwargs: object) -> None:
         warnings.warn("owed.Sign has no effect any more; leave it out", DeprecationWarning, stacklevel=2)
 
 
 @dataclass(frozen=True)
-class Kind:
+class TaskType:
     """One type of staff task: who gets it, the query that finds it, and its due date.
 
     Attributes
@@ -60,7 +60,7 @@ class Kind:
     timed
         `day` is the moment of an appointment: its hour is shown, and on its day it stands right below the urgent ones.
     hourly
-        `day` is the `last_moment` of a deadline that may end within a day; the task is overdue from then on.
+        `day` is the `build_last_second_expression` of a deadline that may end within a day; the task is overdue from then on.
     by
         The column with the reference of whoever arranged it, for tasks whose key is no register number.
     whose
@@ -115,7 +115,7 @@ class Kind:
 class Task:
     """One open task on a staff member's task list."""
 
-    kind: Kind
+    kind: TaskType
     text: str
     key: str
     due: date
@@ -142,11 +142,11 @@ class Recusal:
     sign: Sign | None = None  # deprecated and ignored
 
 
-_KINDS: Registry[str, Kind] = Registry()
+_KINDS: Registry[str, TaskType] = Registry()
 _recusals: Registry[str, Recusal] = Registry()
 
 
-def register(*kinds: Kind) -> None:
+def register(*kinds: TaskType) -> None:
     """Register task types."""
     for kind in kinds:
         _KINDS.add(kind.name, kind)
@@ -160,34 +160,34 @@ def register_recusal(name: str, recusal: Recusal) -> None:
 recusals = DeprecatedList(register_recusal)
 
 
-def kinds() -> list[Kind]:
+def list_task_types() -> list[TaskType]:
     return list(_KINDS.values())
 
 
-def last_moment(column: str) -> Expression:
+def build_last_second_expression(column: str) -> Expression:
     """Return the second before a deadline column, so that a midnight deadline falls on the previous day."""
     return F(column) - timedelta(seconds=1)
 
 
-def is_lasting(kind: Kind) -> bool:
+def is_always_listed_task(kind: TaskType) -> bool:
     """Return whether a task type stays when its feature is off: for danger, a waiting person or a legal deadline."""
-    owner = find_owner(kind.name)
+    owner = find_owning_feature(kind.name)
     return kind.urgent or owner is None or owner.always or kind.name.startswith(owner.lasting)
 
 
-def waiting(viewer: Viewer, *, now: datetime, only: str = "") -> list[Task]:
+def list_open_tasks(viewer: Viewer, *, now: datetime, only: str = "") -> list[Task]:
     """Return the viewer's open tasks, or `only` one type: urgent first, then today's appointments, then by due date."""
     verbs = {"", *(grant.verb for grant in viewer.grants)}
     asked = [kind for kind in _KINDS.values() if only in {"", kind.name} and kind.verb in verbs]
-    switches = get_switches()
-    asked = [kind for kind in asked if is_lasting(kind) or switches.is_enabled_for(kind.name, viewer)]
-    today = local_day(now)
-    recused = _find_recused_keys(viewer, {kind.verb for kind in asked})
+    switches = get_feature_switches()
+    asked = [kind for kind in asked if is_always_listed_task(kind) or switches.is_enabled_for(kind.name, viewer)]
+    today = to_local_date(now)
+    recused = _find_recused_task_keys(viewer, {kind.verb for kind in asked})
     tasks = [
         _defer_to_first_day(shown, switches)
         for kind in asked
         for task in _read_tasks(kind, viewer, now)
-        if is_lasting(kind) or switches.is_enabled_for(kind.name, viewer, task.place)
+        if is_always_listed_task(kind) or switches.is_enabled_for(kind.name, viewer, task.place)
         if (kind.verb, task.key) not in recused and (shown := kind.refine(task, today) if kind.refine else task)
     ]
 
@@ -198,16 +198,16 @@ def waiting(viewer: Viewer, *, now: datetime, only: str = "") -> list[Task]:
     return sorted(tasks, key=turn)
 
 
-def _defer_to_first_day(task: Task, switches: Switches) -> Task:
+def _defer_to_first_day(task: Task, switches: FeatureSwitches) -> Task:
     """Postpone a task's due date to the day its feature was switched on, since it was hidden before."""
-    owner = find_owner(task.kind.name)
-    if owner is None or is_lasting(task.kind):
+    owner = find_owning_feature(task.kind.name)
+    if owner is None or is_always_listed_task(task.kind):
         return task
     first = switches.get_enabled_since(owner.code, task.place or switches.street)
     return replace(task, due=first, ends=None) if task.due < first else task
 
 
-def _read_tasks(kind: Kind, viewer: Viewer, now: datetime) -> Iterator[Task]:
+def _read_tasks(kind: TaskType, viewer: Viewer, now: datetime) -> Iterator[Task]:
     rows = kind.rows(viewer, now)
     if isinstance(rows, EmptyQuerySet):  # `none()` lacks the aliases that the kind's columns name
         return
@@ -227,21 +227,21 @@ def _read_tasks(kind: Kind, viewer: Viewer, now: datetime) -> Iterator[Task]:
     day_column = F(kind.day) if isinstance(kind.day, str) else kind.day  # an alias cannot be selected by its name
     for stored, *written in rows.order_by().values_list(day_column, *columns.values()):
         texts = dict.fromkeys(named, "") | {name: one or "" for name, one in zip(columns, written, strict=True)}
-        when = _parse_time(stored) if isinstance(stored, str) else stored or now
-        day = local_day(when) if isinstance(when, datetime) else when
+        when = _parse_sql_date_or_datetime(stored) if isinstance(stored, str) else stored or now
+        day = to_local_date(when) if isinstance(when, datetime) else when
         at = when if kind.timed and stored and isinstance(when, datetime) else None
         ends = when + timedelta(seconds=1) if kind.hourly and stored and isinstance(when, datetime) else None
         yield Task(kind, due=last_day(day), at=at, ends=ends, **texts)
 
 
-def _parse_time(text: str) -> date | datetime:
+def _parse_sql_date_or_datetime(text: str) -> date | datetime:
     """Parse a date or a UTC datetime that arrives as text, from an entry's payload or untyped SQL."""
     if len(text) == len("2026-01-01"):
         return date.fromisoformat(text)
     return datetime.fromisoformat(text).replace(tzinfo=UTC)
 
 
-def _find_recused_keys(viewer: Viewer, verbs: set[str]) -> set[tuple[str, str]]:
+def _find_recused_task_keys(viewer: Viewer, verbs: set[str]) -> set[tuple[str, str]]:
     """Return the permission and key of each task that the viewer must leave to colleagues."""
     return {
         (recusal.verb, key)

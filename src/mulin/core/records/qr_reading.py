@@ -7,12 +7,12 @@ import io
 import zxingcpp
 from PIL import Image
 
-from mulin.core.records.attachments import clean
+from mulin.core.records.attachments import sanitize_upload
 
 QR = zxingcpp.BarcodeFormats([zxingcpp.BarcodeFormat.QRCode])
 
 
-def codes(photo: bytes, formats: zxingcpp.BarcodeFormats = QR) -> list[str]:
+def read_qr_codes(photo: bytes, formats: zxingcpp.BarcodeFormats = QR) -> list[str]:
     """Return the texts of the QR codes (or other `formats`) on a photo, from top to bottom.
 
     Raises
@@ -20,7 +20,7 @@ def codes(photo: bytes, formats: zxingcpp.BarcodeFormats = QR) -> list[str]:
     BadFile
         It is no photo, or one that is broken or too large.
     """
-    kept, _kind, _width, _height = clean(photo)
+    kept, _kind, _width, _height = sanitize_upload(photo)
     if kept.startswith(b"%PDF-"):
         return []
     with Image.open(io.BytesIO(kept)) as image:

@@ -14,7 +14,7 @@ from django.core.paginator import Page, Paginator
 from django.db.models import Model, QuerySet, Subquery
 
 from mulin.canon import code
-from mulin.core.records.days import day_text
+from mulin.core.records.days import build_daily_checksum_input
 from mulin.core.records.models import Chain, Day, Entry
 from mulin.core.records.writing import REGISTER
 
@@ -22,16 +22,16 @@ AnyRow = TypeVar("AnyRow", bound=Model)
 _as_of: ContextVar[str] = ContextVar("register head", default="")
 
 
-def entries() -> QuerySet[Entry]:
+def list_register_entries() -> QuerySet[Entry]:
     """Return every register entry, newest first; wording an entry is left to its app."""
     return Entry.objects.select_related("thread").order_by("-seq")
 
 
-class Lines(Paginator):  # type: ignore[type-arg]  # generic only in the stubs
+class RegisterPaginator(Paginator):  # type: ignore[type-arg]  # generic only in the stubs
     """A paginator of register entries that uses their gapless numbers instead of COUNT and OFFSET."""
 
     def __init__(self, per_page: int) -> None:
-        super().__init__(entries(), per_page)
+        super().__init__(list_register_entries(), per_page)
 
     @cached_property
     def count(self) -> int:
@@ -42,23 +42,23 @@ class Lines(Paginator):  # type: ignore[type-arg]  # generic only in the stubs
         """Return one page of register entries, newest first."""
         number = self.validate_number(number)
         top = self.count - (number - 1) * self.per_page
-        return Page(entries().filter(seq__lte=top, seq__gt=top - self.per_page), number, self)
+        return Page(list_register_entries().filter(seq__lte=top, seq__gt=top - self.per_page), number, self)
 
 
-def head() -> str:
+def get_register_head() -> str:
     """Return the register's latest hash, or "" before its first entry."""
     return _as_of.get() or Chain.objects.filter(name=REGISTER).values_list("head", flat=True).first() or ""
 
 
-def with_head(rows: QuerySet[AnyRow]) -> QuerySet[AnyRow]:
-    """Annotate rows with the register's latest hash as `head`, which saves a query before `as_of`."""
+def annotate_register_head(rows: QuerySet[AnyRow]) -> QuerySet[AnyRow]:
+    """Annotate rows with the register's latest hash as `get_register_head`, which saves a query before `pin_register_head`."""
     found: QuerySet[AnyRow] = rows.annotate(head=Subquery(Chain.objects.filter(name=REGISTER).values("head")))
     return found
 
 
 @contextmanager
-def as_of(state: str) -> Iterator[None]:
-    """Make `head` return the given hash inside the block, without querying again."""
+def pin_register_head(state: str) -> Iterator[None]:
+    """Make `get_register_head` return the given hash inside the block, without querying again."""
     before = _as_of.set(state)
     try:
         yield
@@ -66,13 +66,13 @@ def as_of(state: str) -> Iterator[None]:
         _as_of.reset(before)
 
 
-def latest_day() -> Day | None:
+def find_latest_sealed_day() -> Day | None:
     """Return the most recent day that has a checksum, or None."""
     return Day.objects.order_by("-date").first()
 
 
 @dataclass(frozen=True)
-class Standing:
+class DayVerification:
     """The result of comparing a sealed day with the current register."""
 
     day: Day
@@ -87,7 +87,7 @@ class Standing:
         return self.code_fits and self.head_fits
 
 
-def standing(day: Day) -> Standing:
+def compare_day_with_register(day: Day) -> DayVerification:
     """Recompute a sealed day's checksum and compare its chain head with the register.
 
     The head matches if that entry still has the sealed hash; `mulin verify` checks that the earlier
@@ -96,10 +96,10 @@ def standing(day: Day) -> Standing:
     before = Day.objects.filter(date__lt=day.date).order_by("-date").values_list("code", flat=True).first() or ""
     head = json.loads(day.heads).get(REGISTER, {"seq": 0, "head": ""})
     stored = Entry.objects.filter(seq=head["seq"]).values_list("hash", flat=True).first()
-    return Standing(
+    return DayVerification(
         day=day,
         seq=head["seq"],
         head=head["head"],
-        code_fits=code(day_text(day.date, day.heads, before)) == day.code,
+        code_fits=code(build_daily_checksum_input(day.date, day.heads, before)) == day.code,
         head_fits=head["seq"] == 0 or stored == head["head"],
     )

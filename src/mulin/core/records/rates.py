@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from math import ceil, floor, sqrt
 
 Z = 1.959964  # 95 in 100
-LEAST = 10  # local default: from so many on a rate is shown
+MIN_SAMPLE_SIZE = 10  # local default: from so many on a rate is shown
 
 
 @dataclass(frozen=True)
@@ -16,7 +16,7 @@ class Rate:
     good: int
     n: int
     silent: int = 0
-    least: int = LEAST
+    least: int = MIN_SAMPLE_SIZE
 
     @property
     def enough(self) -> bool:

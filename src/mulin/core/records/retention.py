@@ -24,7 +24,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.core.gate import Viewer
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import RetentionRule
 from mulin.core.refusals import Refusal
 from mulin.core.registry import Registry
@@ -34,11 +34,11 @@ YEAR = 365.25
 LONGEST = 100 * 366
 FOREVER = LONGEST  # archives that are kept for good
 Text = str | Promise
-Due = QuerySet[Any] | Sequence[Any]
+ExpiredRows = QuerySet[Any] | Sequence[Any]
 
 
 @dataclass(frozen=True)
-class Kept:
+class RetentionCategory:
     """A category of data with its default retention period and the way to delete it.
 
     Attributes
@@ -66,7 +66,7 @@ class Kept:
     title: Text
     days: int
     source: Text
-    due: Callable[[datetime, int], Due]
+    due: Callable[[datetime, int], ExpiredRows]
     remove: Callable[[Sequence[Any], datetime], int]
     floor: int = 0
     floor_source: Text = ""
@@ -76,10 +76,10 @@ class Kept:
 
 
 @dataclass(frozen=True)
-class Period:
+class RetentionPeriod:
     """The retention period of a data category, by its default or by a local rule."""
 
-    kept: Kept
+    kept: RetentionCategory
     rule: RetentionRule | None
 
     @property
@@ -113,10 +113,10 @@ class Period:
         return bool(self.kept.exempt) and self.days < self.kept.days
 
 
-_kept: Registry[str, Kept] = Registry()
+_categories: Registry[str, RetentionCategory] = Registry()
 
 
-def register(kept: Kept) -> None:
+def register(kept: RetentionCategory) -> None:
     """Register a retention category, replacing one of the same name.
 
     Raises
@@ -127,41 +127,43 @@ def register(kept: Kept) -> None:
     """
     if kept.days < kept.floor:
         raise ValueError(f"{kept.name}: {kept.days} days are fewer than the floor of {kept.floor}")
-    _kept.add(kept.name, kept)
+    _categories.add(kept.name, kept)
 
 
-def every() -> list[Kept]:
+def list_data_categories() -> list[RetentionCategory]:
     """Return all retention categories, sorted by name."""
-    return [_kept[name] for name in sorted(_kept)]
+    return [_categories[name] for name in sorted(_categories)]
 
 
-def every_night() -> list[Kept]:
+def list_auto_deleted_categories() -> list[RetentionCategory]:
     """Return the retention categories that are deleted automatically: all except archives."""
-    return [kept for kept in every() if not kept.archive]
+    return [kept for kept in list_data_categories() if not kept.archive]
 
 
-def find(name: str) -> Kept | None:
+def find_retention_category(name: str) -> RetentionCategory | None:
     """Return the retention category with this name, or None."""
-    return _kept.get(name)
+    return _categories.get(name)
 
 
-def rule_of(name: str, *, on: date) -> RetentionRule | None:
+def find_retention_rule(name: str, *, on: date) -> RetentionRule | None:
     """Return a category's local retention rule in force on a day, or None if the default applies."""
     return RetentionRule.objects.filter(kind=name, starts_on__lte=on).order_by("-starts_on", "-pk").first()
 
 
-def days_of(kept: Kept, *, on: date) -> int:
+def get_retention_days(kept: RetentionCategory, *, on: date) -> int:
     """Return a category's retention days on a given day, never below the legal minimum."""
-    return Period(kept, rule_of(kept.name, on=on)).days
+    return RetentionPeriod(kept, find_retention_rule(kept.name, on=on)).days
 
 
-def periods(*, on: date) -> list[Period]:
+def list_retention_periods(*, on: date) -> list[RetentionPeriod]:
     """Return every category's retention period on a day, in one query."""
     rules = {rule.kind: rule for rule in RetentionRule.objects.filter(starts_on__lte=on).order_by("starts_on", "pk")}
-    return [Period(kept, rules.get(kept.name)) for kept in every()]
+    return [RetentionPeriod(kept, rules.get(kept.name)) for kept in list_data_categories()]
 
 
-def set_rule(*, kept: Kept, days: int, starts_on: date, source: str, by: Viewer, now: datetime) -> RetentionRule:
+def create_retention_rule(
+    *, kept: RetentionCategory, days: int, starts_on: date, source: str, by: Viewer, now: datetime
+) -> RetentionRule:
     """Set a category's retention days from a date on; the row records who did, so no register entry is written."""
     if not by.can_somewhere("system.run"):
         raise Http404
@@ -171,45 +173,45 @@ def set_rule(*, kept: Kept, days: int, starts_on: date, source: str, by: Viewer,
         raise Refusal(_("天数要在 1 到 %(most)s 之间。") % {"most": kept.most})
     if not source.strip():
         raise Refusal(_("请写明按什么定的：哪条规定，或者谁决定的。"))
-    if starts_on < local_day(now):
+    if starts_on < to_local_date(now):
         raise Refusal(_("新的天数只能从今天或以后的日子算起。"))
     return RetentionRule.objects.create(
         kind=kept.name, days=days, starts_on=starts_on, source=source.strip()[:200], set_by=by.ref, set_at=now
     )
 
 
-def due(kept: Kept, *, now: datetime, days: int | None = None) -> Due:
+def list_expired_rows(kept: RetentionCategory, *, now: datetime, days: int | None = None) -> ExpiredRows:
     """Return a category's expired rows, under the period in force or under `days` as a preview."""
-    return kept.due(now, days_of(kept, on=local_day(now)) if days is None else max(days, kept.floor))
+    return kept.due(now, get_retention_days(kept, on=to_local_date(now)) if days is None else max(days, kept.floor))
 
 
-def count(rows: Due) -> int:
+def count_expired_rows(rows: ExpiredRows) -> int:
     """Count expired rows, given as a queryset or a list."""
     return rows.count() if isinstance(rows, QuerySet) else len(rows)
 
 
-def step(kept: Kept, *, now: datetime) -> int:
+def delete_expired_batch(kept: RetentionCategory, *, now: datetime) -> int:
     """Delete one batch of expired rows and return how many, 0 if none are left; may run in a caller's transaction."""
     with transaction.atomic():
-        rows = list(due(kept, now=now)[:BATCH])
+        rows = list(list_expired_rows(kept, now=now)[:BATCH])
         return kept.remove(rows, now) if rows else 0
 
 
-def run(*, now: datetime) -> Iterator[tuple[str, int]]:
+def delete_all_expired(*, now: datetime) -> Iterator[tuple[str, int]]:
     """Delete all expired non-archive data, one transaction per batch, yielding each category's name and count."""
-    for kept in every_night():
+    for kept in list_auto_deleted_categories():
         gone = 0
-        while went := step(kept, now=now):
+        while went := delete_expired_batch(kept, now=now):
             gone += went
         yield kept.name, gone
 
 
-def before(now: datetime, days: int) -> datetime:
+def compute_retention_cutoff(now: datetime, days: int) -> datetime:
     """Return the moment `days` before now; anything older has expired."""
     return now - timedelta(days=days)
 
 
-def delete(rows: Sequence[Any], now: datetime) -> int:  # noqa: ARG001
+def delete_rows(rows: Sequence[Any], now: datetime) -> int:  # noqa: ARG001
     """Delete rows of one model and return how many; the usual `remove` of a retention category."""
     if not rows:
         return 0

@@ -10,52 +10,60 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core import jobs
-from mulin.core.jobs.asking import KEPT
+from mulin.core.jobs.asking import FINISHED_JOB_RETENTION
 from mulin.core.jobs.models import Job, State
-from mulin.core.jobs.work import Work
+from mulin.core.jobs.work import JobRun
 from mulin.core.records import appraisal, retention, stray_files, vacuum
-from mulin.core.records.retention import Kept, before
+from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
 NAME = "retention"
 
 
-def _figure(kept: Kept) -> str:
+def _get_counter_name(kept: RetentionCategory) -> str:
     return kept.name.replace(".", "_")
 
 
-def run(work: Work) -> None:
+def run_retention_job(work: JobRun) -> None:
     """Delete each category's expired rows, then the archives approved for disposal, counting finished batches."""
-    steps: list[tuple[Kept, Callable[..., int]]] = [
-        (kept, partial(retention.step, kept)) for kept in retention.every_night()
+    steps: list[tuple[RetentionCategory, Callable[..., int]]] = [
+        (kept, partial(retention.delete_expired_batch, kept)) for kept in retention.list_auto_deleted_categories()
     ]
-    for kept, step in [*steps, *appraisal.agreed()]:
+    for kept, step in [*steps, *appraisal.list_approved_disposals()]:
         gone = -1
         while gone:
             with work.step():
                 gone = step(now=work.now())
                 if gone:
-                    work.report_counters(**{_figure(kept): work.told.get(_figure(kept), 0) + gone})
+                    work.report_counters(**{_get_counter_name(kept): work.told.get(_get_counter_name(kept), 0) + gone})
     with work.held():
-        appraisal.note_due(now=work.now())
-        vacuum.clean_indexes()
-        vacuum.clean_file()
-        stray_files.delete_second_copies(now=work.now())
+        appraisal.record_due_archives(now=work.now())
+        vacuum.optimize_fts_tables()
+        vacuum.checkpoint_database_wal()
+        stray_files.delete_orphaned_duplicates(now=work.now())
 
 
-def _finished(now: datetime, days: int) -> QuerySet[Job]:
-    rows = Job.objects.filter(state__in=[State.DONE, State.FAILED], ended_at__lt=before(now, days))
+def _list_expired_jobs(now: datetime, days: int) -> QuerySet[Job]:
+    rows = Job.objects.filter(state__in=[State.DONE, State.FAILED], ended_at__lt=compute_retention_cutoff(now, days))
     return rows.order_by("pk")
 
 
-def register_own() -> None:
+def register_retention() -> None:
     """Register the retention category of finished background jobs."""
     source = _("做完的后台任务只有数字，看过就没有用处了；天数是本地定的")
     retention.register(
-        Kept("jobs.finished", _("做完的后台任务"), KEPT.days, source, _finished, retention.delete, most=KEPT.days)
+        RetentionCategory(
+            "jobs.finished",
+            _("做完的后台任务"),
+            FINISHED_JOB_RETENTION.days,
+            source,
+            _list_expired_jobs,
+            retention.delete_rows,
+            most=FINISHED_JOB_RETENTION.days,
+        )
     )
 
 
-def register() -> None:
+def register_retention_job() -> None:
     """Register the nightly retention job; call this after every package has registered its categories."""
-    tells = {_figure(kept): kept.title for kept in retention.every()}
-    jobs.register(NAME, run, title=_("删除到期的资料"), tells=tells)
+    tells = {_get_counter_name(kept): kept.title for kept in retention.list_data_categories()}
+    jobs.register(NAME, run_retention_job, title=_("删除到期的资料"), tells=tells)

@@ -11,7 +11,7 @@ from typing import Any
 
 from mulin.core.gate import Viewer
 from mulin.core.records.models import Sealed, SealKey, Thread
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from mulin.core.registry import Registry
 
 _listeners: Registry[object, Callable[[Sealed], None]] = Registry()
@@ -22,19 +22,19 @@ def register_erasure_listener(heard: Callable[[Sealed], None]) -> None:
     _listeners.add(heard, heard)
 
 
-def mac(key: bytes, text: str) -> str:
+def compute_text_mac(key: bytes, text: str) -> str:
     """Return the HMAC-SHA-256 of a text, in hexadecimal."""
     return hmac.new(key, text.encode("utf-8"), hashlib.sha256).hexdigest()
 
 
-def seal(text: str) -> tuple[Sealed, dict[str, Any]]:
+def store_sealed_text(text: str) -> tuple[Sealed, dict[str, Any]]:
     """Store a personal text with a new key; return its row and the uuid and MAC to put in an entry."""
     row, key = Sealed.objects.create(text=text), secrets.token_bytes(32)
     SealKey.objects.create(sealed=row, secret=key)
-    return row, {"sealed": str(row.uuid), "mac": mac(key, text)}
+    return row, {"sealed": str(row.uuid), "mac": compute_text_mac(key, text)}
 
 
-def shred(row: Sealed, *, now: datetime) -> None:
+def erase_sealed_text(row: Sealed, *, now: datetime) -> None:
     """Erase a sealed text and its key; the caller writes the redaction entry in the same transaction."""
     SealKey.objects.filter(sealed=row).delete()
     row.text, row.shredded_at = "", now
@@ -43,15 +43,15 @@ def shred(row: Sealed, *, now: datetime) -> None:
         heard(row)
 
 
-def shred_all(found: Iterable[tuple[Thread, Sealed]], *, by: Viewer, now: datetime) -> int:
+def redact_sealed_texts(found: Iterable[tuple[Thread, Sealed]], *, by: Viewer, now: datetime) -> int:
     """Erase sealed texts, writing one redaction entry per thread, and return how many were erased."""
     going: dict[int, tuple[Thread, list[Sealed]]] = {}
     for thread, row in found:
         if row.shredded_at is None:
             going.setdefault(thread.pk, (thread, []))[1].append(row)
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         for _key, (thread, rows) in sorted(going.items()):
             writer.add_entry(thread, "redacted", {"sealed": [str(row.uuid) for row in rows]})
             for row in rows:
-                shred(row, now=now)
+                erase_sealed_text(row, now=now)
     return sum(len(rows) for _thread, rows in going.values())

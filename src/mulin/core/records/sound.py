@@ -19,11 +19,11 @@ from mulin.core import ffmpeg, media_files, sound_lengths
 from mulin.core.records import attachments
 from mulin.core.refusals import Refusal
 
-SECONDS = 60
+MAX_SECONDS = 60
 GRACE = 0.9  # seconds: a recorder that is stopped at the minute writes a little more
-QUIET = 100  # of 32,768, or -50 dB: silent is what is never louder for a fiftieth of a second
+SILENCE_THRESHOLD = 100  # of 32,768, or -50 dB: silent is what is never louder for a fiftieth of a second
 RATE = 8000  # samples a second, enough to tell speech from silence
-PATIENCE = 20  # seconds that ffmpeg may take while somebody waits for the page
+FFMPEG_TIMEOUT_SECONDS = 20  # seconds that ffmpeg may take while somebody waits for the page
 CONVERTED = "audio/mp4"
 SUFFIXES = {
     "audio/mp4": ".m4a",
@@ -41,8 +41,8 @@ class BadSound(Refusal, ValueError):  # noqa: N818 - named by what it is
 
 
 @dataclass(frozen=True)
-class Sound:
-    """An audio recording that passed `check`."""
+class ValidatedRecording:
+    """An audio recording that passed `validate_recording`."""
 
     data: bytes
     content_type: str
@@ -54,7 +54,7 @@ class Sound:
 
 
 @contextmanager
-def _as_file(data: bytes) -> Iterator[Path]:
+def _write_temporary_file(data: bytes) -> Iterator[Path]:
     with tempfile.TemporaryDirectory(prefix="mulin-sound-") as folder:  # an MP4 cannot be read from a pipe
         path = Path(folder) / "source"
         path.write_bytes(data)
@@ -65,26 +65,26 @@ def _is_silent(samples: bytes, per_second: int) -> bool:
     """Return whether 16-bit samples are silent, measured by deviation so that a constant offset counts as silence."""
     values, size = np.frombuffer(samples, "<i2", len(samples) // 2), max(per_second // 50, 1)
     windows = values[: len(values) // size * size].reshape(-1, size)
-    return not bool((windows.std(axis=1) > QUIET).any())
+    return not bool((windows.std(axis=1) > SILENCE_THRESHOLD).any())
 
 
-def _decode(data: bytes) -> tuple[float, bool]:
+def _measure_with_ffmpeg(data: bytes) -> tuple[float, bool]:
     """Return a recording's seconds, counted only just past the limit, and whether it is silent."""
-    with _as_file(data) as source:
-        samples = ffmpeg.run(
-            "ffmpeg", *ffmpeg.READ, "-i", source, "-map", "0:a:0", "-t", str(SECONDS + 2), "-ac", "1",
-            "-ar", str(RATE), "-f", "s16le", "-", patience=PATIENCE,
+    with _write_temporary_file(data) as source:
+        samples = ffmpeg.run_ffmpeg_tool(
+            "ffmpeg", *ffmpeg.SAFE_INPUT_ARGS, "-i", source, "-map", "0:a:0", "-t", str(MAX_SECONDS + 2), "-ac", "1",
+            "-ar", str(RATE), "-f", "s16le", "-", patience=FFMPEG_TIMEOUT_SECONDS,
         )  # fmt: skip
     return len(samples) / 2 / RATE, _is_silent(samples, RATE)
 
 
-def _read_headers(data: bytes, content_type: str) -> tuple[float, bool]:
+def _measure_from_headers(data: bytes, content_type: str) -> tuple[float, bool]:
     """Return a recording's seconds and whether it is silent, without ffmpeg; only WAV samples are examined."""
-    if content_type == "audio/mp4" and not media_files.tracks(io.BytesIO(data)).sound:
+    if content_type == "audio/mp4" and not media_files.read_mp4_codecs(io.BytesIO(data)).sound:
         raise media_files.Broken
     if content_type == "audio/webm" and b"A_OPUS" not in data and b"A_VORBIS" not in data:
         raise media_files.Broken
-    seconds = sound_lengths.measure_seconds(data)
+    seconds = sound_lengths.measure_audio_seconds(data)
     if content_type == "audio/wav":
         with suppress(wave.Error, EOFError, RuntimeError), wave.open(io.BytesIO(data)) as file:
             if file.getsampwidth() == 2:
@@ -92,7 +92,7 @@ def _read_headers(data: bytes, content_type: str) -> tuple[float, bool]:
     return seconds, not seconds and content_type not in {"audio/webm", "audio/mp4"}  # a short stream names no length
 
 
-def check(recording: bytes | Sound) -> Sound:
+def validate_recording(recording: bytes | ValidatedRecording) -> ValidatedRecording:
     """Return an upload as a validated recording, with its format detected from the bytes.
 
     Raises
@@ -100,46 +100,50 @@ def check(recording: bytes | Sound) -> Sound:
     BadSound
         It is too large, no sound, too long or silent.
     """
-    if isinstance(recording, Sound):
+    if isinstance(recording, ValidatedRecording):
         return recording
     no_sound = _("这个文件不是录音，或者已经损坏。请重新录一段，或者直接写字。")
-    content_type = sound_lengths.find_type(recording)
+    content_type = sound_lengths.detect_audio_type(recording)
     if not content_type:
         raise BadSound(no_sound)
     if len(recording) > attachments.BYTES:
         raise BadSound(_("文件太大了，最多 %(most)s MB。") % {"most": attachments.MEGABYTES})
     try:
-        seconds, silent = _decode(recording) if ffmpeg.installed() else _read_headers(recording, content_type)
+        seconds, silent = (
+            _measure_with_ffmpeg(recording)
+            if ffmpeg.is_ffmpeg_installed()
+            else _measure_from_headers(recording, content_type)
+        )
     except media_files.Broken as error:
         raise BadSound(no_sound) from error
-    if seconds > SECONDS + GRACE:
+    if seconds > MAX_SECONDS + GRACE:
         raise BadSound(_("录音太长了，一段最多 60 秒。请录短一点，没说完的可以再补充。"))
     if silent:
         raise BadSound(_("录音里没有声音。请靠近手机再录一次，或者直接写字。"))
-    return Sound(recording, content_type)
+    return ValidatedRecording(recording, content_type)
 
 
-def convert(data: bytes) -> Sound | None:
+def convert_to_aac(data: bytes) -> ValidatedRecording | None:
     """Convert a recording to mono 24 kbit/s AAC without video or metadata; None if ffmpeg is absent or fails."""
-    if not ffmpeg.installed():
+    if not ffmpeg.is_ffmpeg_installed():
         return None
-    with _as_file(data) as source:
+    with _write_temporary_file(data) as source:
         target = source.with_name("target")
         try:
-            ffmpeg.run(
-                "ffmpeg", *ffmpeg.READ, "-i", source, "-map", "0:a:0", *ffmpeg.BARE, "-ac", "1", "-ar", "24000",
+            ffmpeg.run_ffmpeg_tool(
+                "ffmpeg", *ffmpeg.SAFE_INPUT_ARGS, "-i", source, "-map", "0:a:0", *ffmpeg.STRIP_METADATA_ARGS, "-ac", "1", "-ar", "24000",
                 "-c:a", "aac", "-b:a", "24k", "-fflags", "+bitexact", "-flags:a", "+bitexact",
                 "-movflags", "+faststart", "-f", "ipod", target,
             )  # fmt: skip
         except media_files.Broken:
             return None
-        return Sound(target.read_bytes(), CONVERTED)
+        return ValidatedRecording(target.read_bytes(), CONVERTED)
 
 
-def serve(request: HttpRequest, data: bytes, content_type: str) -> HttpResponse:
+def serve_recording(request: HttpRequest, data: bytes, content_type: str) -> HttpResponse:
     """Return a response with the recording or the requested byte range; Safari needs range support to play."""
     headers = {"Accept-Ranges": "bytes", "Cache-Control": "private, no-store"}
-    asked = media_files.byte_range(len(data), request.headers.get("Range", ""))
+    asked = media_files.parse_range_header(len(data), request.headers.get("Range", ""))
     if asked is None:
         return HttpResponse(data, content_type, headers=headers)
     if not asked:

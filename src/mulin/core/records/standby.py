@@ -10,7 +10,7 @@ READ_ONLY = "25006"  # SQLSTATE of a write that reached a standby
 SIGNS = ("in_hot_standby", "default_transaction_read_only")  # the server reports both unasked, since PostgreSQL 14
 
 
-def is_refused_write(fault: BaseException) -> bool:
+def is_read_only_error(fault: BaseException) -> bool:
     """Return whether an exception says that the database server refused a write because it is read-only."""
     return getattr(fault, "sqlstate", None) == READ_ONLY
 

@@ -13,24 +13,28 @@ from mulin.core import storage
 from mulin.core.records.models import Attachment, Entry
 
 NAME = re.compile(r"[0-9a-f]{2}/([0-9a-f]{32})\.\w+")
-SETTLED = timedelta(hours=1)  # a younger file may belong to a transaction that is still open
+MIN_AGE = timedelta(hours=1)  # a younger file may belong to a transaction that is still open
 
 
-def delete_second_copies(*, now: datetime) -> None:
+def delete_orphaned_duplicates(*, now: datetime) -> None:
     """Delete files without a row whose content is stored under another name, or was erased.
 
     Other files without a row stay: with a wrong or an older database they would be the only copies.
     """
-    old = [file for file in storage.list_files() if now - file.modified > SETTLED]
+    old = [file for file in storage.list_files() if now - file.modified > MIN_AGE]
     named = [(found[1], file.name) for file in old if (found := NAME.fullmatch(file.name))]
     known = {uuid.hex for uuid in Attachment.objects.values_list("uuid", flat=True)} if named else set()
     for uuid, name in named:
-        if uuid not in known and (data := storage.read(name)) and _is_spare(hashlib.sha256(data).hexdigest()):
-            storage.delete(name)
+        if (
+            uuid not in known
+            and (data := storage.read_file(name))
+            and _is_duplicate_or_erased(hashlib.sha256(data).hexdigest())
+        ):
+            storage.delete_file(name)
 
 
-def _is_spare(sha256: str) -> bool:
+def _is_duplicate_or_erased(sha256: str) -> bool:
     if paths := list(Attachment.objects.filter(sha256=sha256).values_list("path", flat=True)):
         # The duplicate may go only if the copy that a row refers to is really in the storage.
-        return any(map(storage.get_size, paths))
+        return any(map(storage.get_file_size, paths))
     return Entry.objects.filter(payload__contains=sha256).exists()

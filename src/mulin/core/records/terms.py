@@ -10,27 +10,27 @@ from django.db import models
 
 from mulin.engines.text.tokens import index_terms
 
-LONG = "0long"  # PostgreSQL: positions ran out, so the text itself has to be asked too
+OVERFLOW_TERM = "0long"  # PostgreSQL: positions ran out, so the text itself has to be asked too
 FARTHEST, MOST = 16_383, 255  # positions PostgreSQL keeps: how far into a text, how often for one term
 
 
-def mark(tag: str) -> str:
+def encode_tag_as_term(tag: str) -> str:
     """Encode a tag as a search term that begins with a digit, so that no typed word can match it.
 
     Examples
     --------
-    >>> mark("login:1") == mark("login:1") != mark("login:2")
+    >>> encode_tag_as_term("login:1") == encode_tag_as_term("login:1") != encode_tag_as_term("login:2")
     True
     """
     return "0" + hashlib.blake2b(tag.encode("utf-8", "surrogatepass"), digest_size=10).hexdigest()
 
 
-def terms_of(text: str, marks: Iterable[str] = ()) -> str:
+def build_search_terms(text: str, marks: Iterable[str] = ()) -> str:
     """Return the search terms of a text's tags and then of the text, separated by spaces."""
-    return " ".join([*map(mark, sorted(set(marks))), index_terms(text)]).strip()
+    return " ".join([*map(encode_tag_as_term, sorted(set(marks))), index_terms(text)]).strip()
 
 
-def positions(terms: Sequence[str]) -> dict[str, list[int]]:
+def compute_term_positions(terms: Sequence[str]) -> dict[str, list[int]]:
     """Return the positions of each term, counted from 1."""
     found: dict[str, list[int]] = {}
     for place, term in enumerate(terms, 1):
@@ -38,31 +38,31 @@ def positions(terms: Sequence[str]) -> dict[str, list[int]]:
     return found
 
 
-def runs_out(terms: str) -> bool:
+def exceeds_tsvector_limits(terms: str) -> bool:
     """Return whether PostgreSQL could not store every position of these terms.
 
     Examples
     --------
-    >>> runs_out(terms_of("灯" * 200)), runs_out(terms_of("灯" * 300))
+    >>> exceeds_tsvector_limits(build_search_terms("灯" * 200)), exceeds_tsvector_limits(build_search_terms("灯" * 300))
     (False, True)
     """
     every = terms.split()
-    return len(every) > FARTHEST or max(map(len, positions(every).values()), default=0) > MOST
+    return len(every) > FARTHEST or max(map(len, compute_term_positions(every).values()), default=0) > MOST
 
 
-def vector(terms: str) -> str:
+def format_tsvector(terms: str) -> str:
     """Format search terms as a PostgreSQL `tsvector` literal; tag terms get no position.
 
     Examples
     --------
-    >>> vector("0long ntbcbpqb bpqb")
+    >>> format_tsvector("0long ntbcbpqb bpqb")
     '0long ntbcbpqb:2 bpqb:3'
     """
     return " ".join(
         term
         if term[0] == "0"
         else f"{term}:{','.join(str(place) for place in places[:MOST] if place <= FARTHEST) or 1}"
-        for term, places in positions(terms.split()).items()
+        for term, places in compute_term_positions(terms.split()).items()
     )
 
 
@@ -76,4 +76,4 @@ class TermsField(models.TextField):  # type: ignore[type-arg]  # generic only in
     def get_db_prep_save(self, value: Any, connection: Any) -> Any:
         """Convert the search terms to a `tsvector` literal on PostgreSQL."""
         ready = super().get_db_prep_save(value, connection)
-        return vector(ready) if connection.vendor == "postgresql" and isinstance(ready, str) else ready
+        return format_tsvector(ready) if connection.vendor == "postgresql" and isinstance(ready, str) else ready

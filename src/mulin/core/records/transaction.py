@@ -12,7 +12,7 @@ from typing import Any, Generic, TypeVar
 from mulin.core.gate import Viewer
 from mulin.core.records import idempotency
 from mulin.core.records.models import Thread
-from mulin.core.records.writing import Line, Writer, writing
+from mulin.core.records.writing import EntryData, RegisterWriter, write_to_register
 
 State = TypeVar("State")
 
@@ -24,7 +24,7 @@ class ActionTransaction:
     `earlier_result` is what the first submission of the same form stored, or None if this is the first.
     """
 
-    writer: Writer
+    writer: RegisterWriter
     earlier_result: str | None = field(default=None, kw_only=True)
     result: str | None = field(default=None, init=False)
 
@@ -50,10 +50,10 @@ class FoldedTransaction(ActionTransaction, ABC, Generic[State]):
         """Return the thread that takes the entries."""
 
     @abstractmethod
-    def check_entry(self, entry: Line) -> State:
+    def check_entry(self, entry: EntryData) -> State:
         """Return the state after an entry, or raise `Refusal` if the rules forbid it; this writes nothing."""
 
-    def project_entry(self, entry: Line, before: State, /) -> None:
+    def project_entry(self, entry: EntryData, before: State, /) -> None:
         """Update what must follow each entry at once; `state` is already the new one."""
 
     def apply_entry(self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> State:
@@ -72,7 +72,7 @@ Locked = TypeVar("Locked", bound=ActionTransaction)
 
 @contextmanager
 def action_transaction(
-    lock: Callable[[Writer], Locked],
+    lock: Callable[[RegisterWriter], Locked],
     authorize: Callable[[Locked], None] | None,
     *,
     by: Viewer,
@@ -87,7 +87,7 @@ def action_transaction(
     block checks the permission itself, before it looks at `is_replay`. `default_result` is stored under the
     token unless the block calls `store_result`.
     """
-    with writing(by=by, now=now, savepoint=savepoint) as writer:
+    with write_to_register(by=by, now=now, savepoint=savepoint) as writer:
         # The lock comes first, because a permission can depend on the row's state, which must not change
         # after the check.
         held = lock(writer)
@@ -97,7 +97,7 @@ def action_transaction(
             authorize(held)
         # On PostgreSQL a claimed token is a lock too. Every action takes the row, then the token, then the
         # chain's head; two that took them in different orders could deadlock.
-        held.earlier_result, held.result = idempotency.claim(key, now=now), default_result
+        held.earlier_result, held.result = idempotency.claim_form_token(key, now=now), default_result
         yield held
         if not held.is_replay and held.result is not None:
-            idempotency.settle(key, held.result)
+            idempotency.store_form_token_result(key, held.result)

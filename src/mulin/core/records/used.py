@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 from django.db.models import ForeignObjectRel, Model
 
 
-def used(rows: Sequence[Model], *, but: Collection[str] = ()) -> dict[int, str]:
+def find_referenced_rows(rows: Sequence[Model], *, but: Collection[str] = ()) -> dict[int, str]:
     """Return, by primary key, the rows that a foreign key points to, with the first referring model's label.
 
     `but` names models that do not count.

@@ -16,7 +16,7 @@ from django.db import connection
 WAIT = 1.0  # seconds in which readers and writers may let the log be gathered
 
 
-def search_indexes() -> list[str]:
+def list_fts_tables() -> list[str]:
     """Return the names of SQLite's full-text tables; none on PostgreSQL."""
     if connection.vendor != "sqlite":
         return []
@@ -25,15 +25,15 @@ def search_indexes() -> list[str]:
         return [row[0] for row in cursor.fetchall()]
 
 
-def clean_indexes() -> None:
+def optimize_fts_tables() -> None:
     """Merge the segments of every full-text index, so that no deleted term is left in one."""
-    for name in search_indexes():
+    for name in list_fts_tables():
         table = connection.ops.quote_name(name)
         with connection.cursor() as cursor:
             cursor.execute(f"INSERT INTO {table}({table}) VALUES ('optimize')")  # noqa: S608 - a table's own name
 
 
-def clean_file() -> None:
+def checkpoint_database_wal() -> None:
     """Checkpoint SQLite's write-ahead log into the database file and truncate it.
 
     The worker does this each minute, with the writer's lock, and no commit does it in passing: up to SQLite
@@ -41,10 +41,10 @@ def clean_file() -> None:
     (sqlite.org/wal.html, "the WAL-reset bug").
     """
     if connection.vendor == "sqlite" and not connection.in_atomic_block:
-        gather(connection.settings_dict["NAME"])
+        checkpoint_wal_file(connection.settings_dict["NAME"])
 
 
-def gather(file: str | Path) -> bool:
+def checkpoint_wal_file(file: str | Path) -> bool:
     """Checkpoint and truncate the write-ahead log of any SQLite file; return False if the file stayed busy."""
     with closing(sqlite3.connect(file, timeout=WAIT)) as plain:
         busy: int = plain.execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchone()[0]

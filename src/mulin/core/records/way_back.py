@@ -16,15 +16,15 @@ from mulin.core.refusals import Refusal
 WINDOW = timedelta(minutes=10)
 
 
-def until(done_at: datetime | None, now: datetime) -> datetime | None:
+def find_undo_deadline(done_at: datetime | None, now: datetime) -> datetime | None:
     """Return the moment until which an action can be undone; None if that has passed or nothing was done."""
     return done_at + WINDOW if done_at and now < done_at + WINDOW else None
 
 
-def need_in_time(done_at: datetime | None, now: datetime) -> datetime:
+def require_undo_window(done_at: datetime | None, now: datetime) -> datetime:
     """Refuse unless the action can still be undone, and return the time of the action."""
     if done_at is None:
         raise Refusal(_("没有可以撤回的了：已经撤回过，或者后来又有了新的一步。"))
-    if until(done_at, now) is None:
+    if find_undo_deadline(done_at, now) is None:
         raise Refusal(_("已经过了十分钟，不能撤回了。"))
     return done_at

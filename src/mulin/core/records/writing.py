@@ -18,7 +18,7 @@ from django.db.models import QuerySet
 from mulin import canon
 from mulin.core.gate import Viewer
 from mulin.core.records.models import Chain, Entry, Thread
-from mulin.core.records.numbering import next_number, next_numbers
+from mulin.core.records.numbering import allocate_register_number, allocate_register_numbers
 
 REGISTER = "register"
 DAY_CORRECTED = "day_corrected"
@@ -30,7 +30,7 @@ _LOCKED_HEAD = _HEAD.select_for_update().values_list("seq", "head")
 
 
 @dataclass(frozen=True)
-class Line:
+class EntryData:
     """A register entry as plain values, as the pure rules read it."""
 
     verb: str
@@ -40,7 +40,7 @@ class Line:
     payload: dict[str, Any]
 
 
-def apply_corrections(lines: list[Line]) -> list[Line]:
+def apply_date_corrections(lines: list[EntryData]) -> list[EntryData]:
     """Return the entries with corrected dates in place and the correction entries left out.
 
     A correction identifies its entry by the type and by how many entries of that type the thread had
@@ -55,16 +55,18 @@ def apply_corrections(lines: list[Line]) -> list[Line]:
     return kept
 
 
-def stamp(at: datetime) -> str:
+def format_chain_timestamp(at: datetime) -> str:
     """Format a datetime as the hash chains store it: UTC, with microseconds.
 
-    >>> stamp(datetime(2026, 11, 24, 8, 5, tzinfo=UTC))
+    >>> format_chain_timestamp(datetime(2026, 11, 24, 8, 5, tzinfo=UTC))
     '2026-11-24T08:05:00.000000Z'
     """
     return at.astimezone(UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
 
 
-def body(*, seq: int, number: str, verb: str, actor: str, on_behalf_of: str, at: datetime, payload: str) -> str:
+def build_entry_hash_input(
+    *, seq: int, number: str, verb: str, actor: str, on_behalf_of: str, at: datetime, payload: str
+) -> str:
     """Return the canonical text that an entry's hash covers; the writer has already validated its parts."""
     return canon.write(
         {
@@ -73,23 +75,23 @@ def body(*, seq: int, number: str, verb: str, actor: str, on_behalf_of: str, at:
             "verb": verb,
             "actor": actor,
             "for": on_behalf_of,
-            "at": stamp(at),
+            "at": format_chain_timestamp(at),
             "payload": payload,
         }
     )
 
 
-class Writer:
+class RegisterWriter:
     """The collector of one action's register entries; `on_behalf_of` is the uuid of a person whom `by` acts for."""
 
     def __init__(self, *, by: Viewer, now: datetime, on_behalf_of: str = "") -> None:
         self.by, self.now, self.on_behalf_of = by, now, on_behalf_of
-        self.pending: list[tuple[Thread, Line]] = []
+        self.pending: list[tuple[Thread, EntryData]] = []
 
     def open_thread(self, *, kind: str, place_code: str, place_path: str, state: str, year: int, **face: Any) -> Thread:
         """Create a thread under the place's next register number."""
         thread = Thread(
-            number=next_number(place_code, year),
+            number=allocate_register_number(place_code, year),
             kind=kind,
             place_path=place_path,
             state=state,
@@ -102,7 +104,7 @@ class Writer:
 
     def open_threads(self, threads: list[Thread], *, place_code: str, year: int) -> list[Thread]:
         """Number and save many new threads in bulk."""
-        for thread, number in zip(threads, next_numbers(place_code, year, len(threads)), strict=True):
+        for thread, number in zip(threads, allocate_register_numbers(place_code, year, len(threads)), strict=True):
             thread.number, thread.opened_at, thread.changed_at = number, self.now, self.now
         return Thread.objects.bulk_create(threads, batch_size=200)
 
@@ -110,12 +112,14 @@ class Writer:
         """Return the thread with this number, locked until the transaction ends."""
         return Thread.objects.select_for_update().get(number=number)
 
-    def build_entry(self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> Line:
+    def build_entry(self, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> EntryData:
         """Return an entry as the register would hold it, without queuing it."""
         who = self.on_behalf_of if on_behalf_of is None else on_behalf_of
-        return Line(verb, self.by.ref or "passer-by", who, self.now, payload)
+        return EntryData(verb, self.by.ref or "passer-by", who, self.now, payload)
 
-    def add_entry(self, thread: Thread, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> Line:
+    def add_entry(
+        self, thread: Thread, verb: str, payload: dict[str, Any], *, on_behalf_of: str | None = None
+    ) -> EntryData:
         """Queue a register entry on a thread, to be appended when the transaction ends."""
         line = self.build_entry(verb, payload, on_behalf_of=on_behalf_of)
         canon.dumps([line.verb, line.actor, line.on_behalf_of, payload])  # refused here, where it is said
@@ -129,20 +133,22 @@ class Writer:
         thread.changed_at = self.now
         thread.save(update_fields=[*changes, "changed_at"])
 
-    def list_thread_entries(self, thread: Thread) -> list[Line]:
+    def list_thread_entries(self, thread: Thread) -> list[EntryData]:
         """Return all entries of a thread, including those queued in this transaction."""
-        return apply_corrections(lines_of(thread) + [line for other, line in self.pending if other.pk == thread.pk])
+        return apply_date_corrections(
+            load_thread_entries(thread) + [line for other, line in self.pending if other.pk == thread.pk]
+        )
 
     def append(self) -> None:
         """Append the queued entries to the hash chain."""
         if not self.pending:
             return
-        seq, head = _lock_head()
+        seq, head = _lock_chain_head()
         rows = []
         for thread, line in self.pending:
             seq += 1
             payload = canon.dumps(line.payload)
-            text = body(
+            text = build_entry_hash_input(
                 seq=seq,
                 number=thread.number,
                 verb=line.verb,
@@ -170,7 +176,7 @@ class Writer:
         self.pending.clear()
 
 
-def _lock_head() -> tuple[int, str]:
+def _lock_chain_head() -> tuple[int, str]:
     """Return the number and hash of the register's last entry, locked until the transaction ends."""
     for found in _LOCKED_HEAD.all():
         return found
@@ -178,19 +184,21 @@ def _lock_head() -> tuple[int, str]:
     return chain.seq, chain.head
 
 
-_outer: ContextVar[Writer | None] = ContextVar("mulin_writer", default=None)
+_outer_writer: ContextVar[RegisterWriter | None] = ContextVar("mulin_writer", default=None)
 
 
 @contextmanager
-def writing(*, by: Viewer, now: datetime, on_behalf_of: str = "", savepoint: bool = True) -> Iterator[Writer]:
+def write_to_register(
+    *, by: Viewer, now: datetime, on_behalf_of: str = "", savepoint: bool = True
+) -> Iterator[RegisterWriter]:
     """Open a transaction and yield a writer whose entries are appended to the register at its end.
 
     An action called inside another (an event handler, say) joins it: the entries keep the order in which
     they were added and are appended together, so that the chain's head is locked last and briefly. Without
     a `savepoint` the inner action's failure ends the whole transaction.
     """
-    outer = _outer.get()
-    inner = Writer(by=by, now=now, on_behalf_of=on_behalf_of)
+    outer = _outer_writer.get()
+    inner = RegisterWriter(by=by, now=now, on_behalf_of=on_behalf_of)
     if outer is not None:
         inner.pending, said = outer.pending, len(outer.pending)
         try:
@@ -200,32 +208,34 @@ def writing(*, by: Viewer, now: datetime, on_behalf_of: str = "", savepoint: boo
             del outer.pending[said:]  # what the inner action said is undone with it
             raise
         return
-    token = _outer.set(inner)
+    token = _outer_writer.set(inner)
     try:
         with transaction.atomic():
             yield inner
             # Appended last, so that the chain's head, which every action needs, is locked only briefly.
             inner.append()
     finally:
-        _outer.reset(token)
+        _outer_writer.reset(token)
 
 
-def read(entries: Iterable[Entry]) -> list[Line]:
+def parse_entry_rows(entries: Iterable[Entry]) -> list[EntryData]:
     """Convert entry rows to plain values as they were written, without applying date corrections."""
-    return [Line(row.verb, row.actor, row.on_behalf_of, row.at, json.loads(row.payload)) for row in entries]
+    return [EntryData(row.verb, row.actor, row.on_behalf_of, row.at, json.loads(row.payload)) for row in entries]
 
 
-def told(entries: QuerySet[Entry]) -> Iterator[tuple[int, list[Line]]]:
+def group_entries_by_thread(entries: QuerySet[Entry]) -> Iterator[tuple[int, list[EntryData]]]:
     """Yield each thread's primary key and its corrected entries, oldest first, for replaying many threads."""
     rows = entries.order_by("thread_id", "seq").values_list(
         "thread_id", "verb", "actor", "on_behalf_of", "at", "payload"
     )
     for thread, said in groupby(rows.iterator(chunk_size=2000), key=itemgetter(0)):
-        lines = [Line(verb, actor, who, at, json.loads(text)) for _thread, verb, actor, who, at, text in said]
-        yield thread, apply_corrections(lines)
+        lines = [EntryData(verb, actor, who, at, json.loads(text)) for _thread, verb, actor, who, at, text in said]
+        yield thread, apply_date_corrections(lines)
 
 
-def lines_of(thread: Thread) -> list[Line]:
+def load_thread_entries(thread: Thread) -> list[EntryData]:
     """Return all register entries of a thread, oldest first, with corrected dates in place."""
     said = _LINES.filter(thread_id=thread.pk)
-    return apply_corrections([Line(verb, actor, who, at, json.loads(text)) for verb, actor, who, at, text in said])
+    return apply_date_corrections(
+        [EntryData(verb, actor, who, at, json.loads(text)) for verb, actor, who, at, text in said]
+    )

@@ -21,31 +21,31 @@ __all__ = ["Backend", "StorageUnavailable", "StoredFile"]
 CHUNK = 2**20
 
 
-def get_backend() -> Backend:
+def get_storage_backend() -> Backend:
     """Return the storage backend that the settings configure."""
     return cast("Backend", storages["default"])
 
 
-def is_local() -> bool:
+def is_storage_local() -> bool:
     """Return whether stored files are in a folder of this machine."""
-    return get_backend().is_local
+    return get_storage_backend().is_local
 
 
-def save(name: str, content: bytes | IO[bytes]) -> None:
+def save_file(name: str, content: bytes | IO[bytes]) -> None:
     """Write a stored file atomically and durably, replacing any file of that name."""
-    get_backend().save(name, ContentFile(content) if isinstance(content, bytes) else File(content))
+    get_storage_backend().save(name, ContentFile(content) if isinstance(content, bytes) else File(content))
 
 
-def read(name: str, part: range | None = None) -> bytes | None:
+def read_file(name: str, part: range | None = None) -> bytes | None:
     """Return a stored file or a range of its bytes, or None if there is no such file."""
     try:
-        with get_backend().open_stream(name, part) as stream:
+        with get_storage_backend().open_stream(name, part) as stream:
             return stream.read() if part is None else stream.read(len(part))
     except FileNotFoundError:
         return None
 
 
-def read_chunks(name: str, backend: Backend | None = None) -> Iterator[bytes]:
+def read_file_chunks(name: str, backend: Backend | None = None) -> Iterator[bytes]:
     """Yield a stored file of any size in chunks.
 
     Raises
@@ -53,30 +53,30 @@ def read_chunks(name: str, backend: Backend | None = None) -> Iterator[bytes]:
     FileNotFoundError
         There is no such file.
     """
-    with (backend or get_backend()).open_stream(name) as stream:
+    with (backend or get_storage_backend()).open_stream(name) as stream:
         while piece := stream.read(CHUNK):
             yield piece
 
 
-def download(name: str, target: Path) -> None:
+def copy_to_local_path(name: str, target: Path) -> None:
     """Copy a stored file to this machine, for a program that needs a path."""
     with target.open("wb") as file:
-        file.writelines(read_chunks(name))
+        file.writelines(read_file_chunks(name))
 
 
-def get_size(name: str) -> int:
+def get_file_size(name: str) -> int:
     """Return a stored file's size in bytes, or 0 if there is no such file."""
     try:
-        return get_backend().size(name)
+        return get_storage_backend().size(name)
     except FileNotFoundError:
         return 0
 
 
-def delete(name: str) -> None:
+def delete_file(name: str) -> None:
     """Delete a stored file, if it exists."""
-    get_backend().delete(name)
+    get_storage_backend().delete(name)
 
 
 def list_files(prefix: str = "") -> list[StoredFile]:
     """Return the stored files whose names begin with the prefix, at any depth, sorted by name."""
-    return get_backend().list_files(prefix)
+    return get_storage_backend().list_files(prefix)

@@ -12,9 +12,9 @@ from django.core.files import File
 from mulin.core import storage
 
 
-def _hash(name: str, backend: storage.Backend) -> str:
+def _hash_stored_file(name: str, backend: storage.Backend) -> str:
     total = hashlib.sha256()
-    for piece in storage.read_chunks(name, backend):
+    for piece in storage.read_file_chunks(name, backend):
         total.update(piece)
     return total.hexdigest()
 
@@ -31,12 +31,12 @@ def copy_files(
     """
     listed, there = list(names), {file.name for file in target.list_files()}
     for done, name in enumerate(listed, 1):
-        digest = _hash(name, source)
-        if name not in there or _hash(name, target) != digest:
+        digest = _hash_stored_file(name, source)
+        if name not in there or _hash_stored_file(name, target) != digest:
             with TemporaryFile(dir=settings.HOME) as file:
-                file.writelines(storage.read_chunks(name, source))
+                file.writelines(storage.read_file_chunks(name, source))
                 file.flush()
                 target.save(name, File(file))
-            if _hash(name, target) != digest:
+            if _hash_stored_file(name, target) != digest:
                 raise storage.StorageUnavailable(f"{name} arrived changed", misconfigured=True)
         progress("files", done, len(listed))

@@ -18,7 +18,7 @@ from mulin.core.storage.backend import Backend, StoredFile
 PARTIAL = ".part"  # backups pass over this ending
 
 
-def sync(path: Path) -> None:
+def fsync_path(path: Path) -> None:
     """Flush a file's content, or a folder's entries, to disk."""
     handle = os.open(path, os.O_RDONLY)
     try:
@@ -31,7 +31,7 @@ def _make_folder(folder: Path) -> None:
     if not folder.is_dir():
         _make_folder(folder.parent)
         folder.mkdir(exist_ok=True)
-        sync(folder.parent)
+        fsync_path(folder.parent)
 
 
 class DurableFileSystemStorage(Backend, FileSystemStorage):
@@ -55,18 +55,18 @@ class DurableFileSystemStorage(Backend, FileSystemStorage):
                     file.writelines(content.chunks())
             else:
                 partial.write_bytes(b"".join(content.chunks()))
-            sync(partial)
+            fsync_path(partial)
             partial.replace(target)
         finally:
             partial.unlink(missing_ok=True)  # a full disk: no half photo stays and takes room
-        sync(target.parent)
+        fsync_path(target.parent)
         return name
 
     def delete(self, name: str) -> None:
         """Delete a file and sync its folder, so that it does not come back after a power cut."""
         super().delete(name)
         with suppress(FileNotFoundError):
-            sync(Path(self.path(name)).parent)
+            fsync_path(Path(self.path(name)).parent)
 
     def open_stream(self, name: str, part: range | None = None) -> IO[bytes]:
         """Open a file at the start of `part`."""

@@ -25,7 +25,7 @@ WRONG_SETTINGS = {400, 401, 403, 404, 301}
 
 
 @contextmanager
-def _translate_faults(where: str) -> Iterator[None]:
+def _translate_boto_errors(where: str) -> Iterator[None]:
     """Convert boto errors to `StorageUnavailable`; only a NoSuchKey answer means a missing file."""
     try:
         yield
@@ -39,7 +39,7 @@ def _translate_faults(where: str) -> Iterator[None]:
         raise StorageUnavailable(f"{where}: {type(error).__name__}") from error
 
 
-class _Stream(io.BufferedIOBase):
+class _ResponseBodyStream(io.BufferedIOBase):
     """The body of an S3 response, in which a broken connection raises instead of looking like end of file."""
 
     def __init__(self, body: Any, where: str) -> None:
@@ -49,7 +49,7 @@ class _Stream(io.BufferedIOBase):
         return True
 
     def read(self, size: int | None = -1) -> bytes:
-        with _translate_faults(self.where):
+        with _translate_boto_errors(self.where):
             return bytes(self.body.read(None if size is None or size < 0 else size))
 
     def close(self) -> None:
@@ -84,7 +84,7 @@ class ObjectStorage(Backend, S3Storage):  # type: ignore[misc]
         )
 
     def _call_s3(self, operation: str, **arguments: Any) -> Any:
-        with _translate_faults(self.describe()):
+        with _translate_boto_errors(self.describe()):
             return getattr(self.connection.meta.client, operation)(Bucket=self.bucket_name, **arguments)
 
     def _stat_object(self, name: str) -> StoredFile:
@@ -96,7 +96,7 @@ class ObjectStorage(Backend, S3Storage):  # type: ignore[misc]
         raise FileNotFoundError(errno.ENOENT, "No such file in the store")
 
     def _save(self, name: str, content: File[bytes]) -> str:
-        with _translate_faults(self.describe()):
+        with _translate_boto_errors(self.describe()):
             return str(super()._save(name, content))
 
     def _open(self, name: str, mode: str = "rb") -> File[bytes]:  # noqa: ARG002 - only `save` writes
@@ -106,7 +106,7 @@ class ObjectStorage(Backend, S3Storage):  # type: ignore[misc]
         """Open a stream of an S3 object, or of a range of its bytes."""
         wanted = {"Range": f"bytes={part.start}-{part[-1]}"} if part else {}
         answer = self._call_s3("get_object", Key=safe_join(self.location, name), **wanted)
-        return cast("IO[bytes]", _Stream(answer["Body"], self.describe()))
+        return cast("IO[bytes]", _ResponseBodyStream(answer["Body"], self.describe()))
 
     def delete(self, name: str) -> None:
         """Delete an object from the bucket, if it exists."""
@@ -134,7 +134,7 @@ class ObjectStorage(Backend, S3Storage):  # type: ignore[misc]
     def list_files(self, prefix: str = "") -> list[StoredFile]:
         """Return the objects with the name prefix, following the listing's pagination."""
         root = f"{self.location}/"
-        with _translate_faults(self.describe()):
+        with _translate_boto_errors(self.describe()):
             paginator = self.connection.meta.client.get_paginator("list_objects")
             found = [
                 StoredFile(one["Key"].removeprefix(root), one["Size"], one["LastModified"])

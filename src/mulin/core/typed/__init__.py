@@ -7,47 +7,54 @@ write it. Telephone numbers are parsed in `phones`, addresses and opening hours 
 
 from __future__ import annotations
 
-from mulin.core.typed.clocks import HALF, Clock, clock, parse_clock
-from mulin.core.typed.days import YEARS, ZONE, day, moment, read_term, year
-from mulin.core.typed.numerals import arabic, whole
+from mulin.core.typed.clocks import DAY_PART_PATTERN, ParsedTime, match_time_of_day, parse_time_of_day
+from mulin.core.typed.days import (
+    YEARS,
+    ZONE,
+    parse_birth_year,
+    parse_date_range,
+    parse_typed_date,
+    parse_typed_datetime,
+)
+from mulin.core.typed.numerals import convert_chinese_numerals, parse_int
 from mulin.core.typed.quantities import (
     AREA_UNITS,
     LARGEST,
     MONEY_UNITS,
     Quantity,
     find_area_unit,
-    read_area,
-    read_count,
-    read_percent,
-    read_sum,
+    parse_area,
+    parse_counted_quantity,
+    parse_money,
+    parse_percent,
 )
-from mulin.core.typed.text import LONGEST, as_uuid, plain, plain_value, refuse
+from mulin.core.typed.text import LONGEST, build_quoting_refusal, normalize_for_parsing, normalize_input, parse_uuid
 
 __all__ = [
     "AREA_UNITS",
-    "HALF",
+    "DAY_PART_PATTERN",
     "LARGEST",
     "LONGEST",
     "MONEY_UNITS",
     "YEARS",
     "ZONE",
-    "Clock",
+    "ParsedTime",
     "Quantity",
-    "arabic",
-    "as_uuid",
-    "clock",
-    "day",
+    "build_quoting_refusal",
+    "convert_chinese_numerals",
     "find_area_unit",
-    "moment",
-    "parse_clock",
-    "plain",
-    "plain_value",
-    "read_area",
-    "read_count",
-    "read_percent",
-    "read_sum",
-    "read_term",
-    "refuse",
-    "whole",
-    "year",
+    "match_time_of_day",
+    "normalize_for_parsing",
+    "normalize_input",
+    "parse_area",
+    "parse_birth_year",
+    "parse_counted_quantity",
+    "parse_date_range",
+    "parse_int",
+    "parse_money",
+    "parse_percent",
+    "parse_time_of_day",
+    "parse_typed_date",
+    "parse_typed_datetime",
+    "parse_uuid",
 ]

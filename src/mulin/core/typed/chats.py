@@ -9,8 +9,8 @@ from itertools import pairwise
 
 from django.utils.translation import gettext as _
 
-from mulin.core.refusals import need
-from mulin.core.typed.text import plain
+from mulin.core.refusals import require
+from mulin.core.typed.text import normalize_input
 
 LONGEST, MOST_MESSAGES = 30_000, 120
 
@@ -46,7 +46,7 @@ _SYSTEM = re.compile(
 
 
 @dataclass
-class Message:
+class ChatMessage:
     """One pasted chat message; `name` is empty and `at` is None if the paste does not give them."""
 
     name: str = ""
@@ -59,7 +59,7 @@ class Message:
         return "\n".join(self.lines)
 
 
-def _read_day(found: re.Match[str], today: date) -> date | None:
+def _parse_chat_date(found: re.Match[str], today: date) -> date | None:
     """Return the date in a regex match; for a weekday or a date without a year, the latest such day."""
     if found["ago"]:
         return today - timedelta(days=("今天", "昨天", "前天").index(found["ago"]))
@@ -72,7 +72,7 @@ def _read_day(found: re.Match[str], today: date) -> date | None:
     return date(int(year or today.year - ((month, day) > (today.month, today.day))), month, day)
 
 
-def _read_moment(found: re.Match[str], day: date | None, now: datetime) -> datetime | None:
+def _parse_chat_timestamp(found: re.Match[str], day: date | None, now: datetime) -> datetime | None:
     """Return the datetime in a regex match, or None if invalid; a time without a date is the latest such time."""
     hour, half = int(found["hour"]), found["half"] or found["pm"]
     if half in {"下午", "傍晚", "晚上", "PM"} or (half == "中午" and hour < 3):
@@ -80,7 +80,7 @@ def _read_moment(found: re.Match[str], day: date | None, now: datetime) -> datet
     elif half in {"凌晨", "AM"}:
         hour %= 12
     try:
-        day = _read_day(found, now.date()) or day
+        day = _parse_chat_date(found, now.date()) or day
         at = datetime.combine(day or now.date(), time(hour, int(found["minute"])), now.tzinfo)
     except ValueError:
         return None
@@ -94,7 +94,7 @@ def is_system_line(line: str) -> bool:
 
 def is_stamp(line: str) -> bool:
     """Whether the line holds only a time, with or without its day."""
-    return _STAMP_ALONE.fullmatch(plain(line)) is not None
+    return _STAMP_ALONE.fullmatch(normalize_input(line)) is not None
 
 
 def _is_exact(found: re.Match[str]) -> bool:
@@ -102,7 +102,7 @@ def _is_exact(found: re.Match[str]) -> bool:
     return bool(found["year"] or found["late_year"] or found["second"])
 
 
-def _match_head(line: str, *, any_name: bool = False) -> re.Match[str] | None:
+def _match_message_header(line: str, *, any_name: bool = False) -> re.Match[str] | None:
     if len(line) > 240 or _STAMP_ALONE.fullmatch(line):
         return None
     found = next((found for head in _HEADS if (found := head.fullmatch(line))), None)
@@ -113,7 +113,7 @@ def _match_head(line: str, *, any_name: bool = False) -> re.Match[str] | None:
 
 def read_speaker(line: str) -> str:
     """The name in a line that a program put above a message, with its exact time; empty for any other line."""
-    found = _match_head(plain(line))
+    found = _match_message_header(normalize_input(line))
     return _WECOM.sub("", found["name"]) if found and _is_exact(found) and not found.groupdict().get("words") else ""
 
 
@@ -125,8 +125,8 @@ def _split_lines(text: str) -> tuple[list[str], set[int]]:
     written = [line.strip() for line in text.splitlines()]
     lines = [line for line in written if line]
     begins = [not above for above, line in pairwise(["", *written]) if line]
-    stamps = {at: found for at, line in enumerate(lines) if (found := _STAMP_ALONE.fullmatch(plain(line)))}
-    if 0 not in stamps and all(re.fullmatch(f"{_NAME}:?", plain(lines[at - 1])) for at in stamps):
+    stamps = {at: found for at, line in enumerate(lines) if (found := _STAMP_ALONE.fullmatch(normalize_input(line)))}
+    if 0 not in stamps and all(re.fullmatch(f"{_NAME}:?", normalize_input(lines[at - 1])) for at in stamps):
         joined = set(stamps)
     else:
         joined = {at for at, found in stamps.items() if at and _is_exact(found) and (begins[at - 1] or 1 in stamps)} - {
@@ -139,12 +139,12 @@ def _split_lines(text: str) -> tuple[list[str], set[int]]:
     )
 
 
-def _read_name_line(line: str, *, inline: bool) -> Message | None:
+def _parse_speaker_line(line: str, *, inline: bool) -> ChatMessage | None:
     """Return the message that a line with a speaker's name begins, or None, in a paste without timestamps."""
-    found = _NAME_AND_WORDS.fullmatch(line) if inline else _NAME_ALONE.fullmatch(plain(line))
+    found = _NAME_AND_WORDS.fullmatch(line) if inline else _NAME_ALONE.fullmatch(normalize_input(line))
     if found is None or _LABEL.fullmatch(found["name"]):
         return None
-    return Message(found["name"], lines=[found["words"]] if inline else [])
+    return ChatMessage(found["name"], lines=[found["words"]] if inline else [])
 
 
 def _get_layout(found: re.Match[str]) -> str:
@@ -152,7 +152,7 @@ def _get_layout(found: re.Match[str]) -> str:
     return re.sub(r"\d+", "0", found.string[found.start("year" if found["year"] else "month") : found.end("day")])
 
 
-def _find_heads(lines: list[str], begins: set[int]) -> dict[int, re.Match[str]]:
+def _find_message_headers(lines: list[str], begins: set[int]) -> dict[int, re.Match[str]]:
     """The lines that give a speaker and a time, by position.
 
     A message may end in a time too. So a line is text if it follows a head or writes its day unlike the heads,
@@ -161,7 +161,7 @@ def _find_heads(lines: list[str], begins: set[int]) -> dict[int, re.Match[str]]:
     heads: dict[int, re.Match[str]] = {}
     last: re.Match[str] | None = None
     for at, line in enumerate(lines):
-        found = _match_head(plain(line), any_name=at in begins or bool(last and _is_exact(last)))
+        found = _match_message_header(normalize_input(line), any_name=at in begins or bool(last and _is_exact(last)))
         if found is None:
             continue
         dated_alike = last and last["month"] and found["month"] and _get_layout(found) == _get_layout(last)
@@ -173,72 +173,72 @@ def _find_heads(lines: list[str], begins: set[int]) -> dict[int, re.Match[str]]:
     return heads
 
 
-def _read_divider(line: str, now: datetime) -> date | None:
+def _parse_date_divider(line: str, now: datetime) -> date | None:
     """Return the date on a line that holds nothing else, or None."""
-    found = _DAY_ALONE.fullmatch(plain(line))
+    found = _DAY_ALONE.fullmatch(normalize_input(line))
     try:
-        return _read_day(found, now.date()) if found else None
+        return _parse_chat_date(found, now.date()) if found else None
     except ValueError:
         return None
 
 
-def _add_text(messages: list[Message], line: str, at: datetime | None = None) -> None:
+def _append_message_text(messages: list[ChatMessage], line: str, at: datetime | None = None) -> None:
     """Add a line to the last speaker's words; what the program said is nobody's."""
     if messages and messages[-1].name and not (messages[-1].lines and is_system_line(line)):
         messages[-1].lines.append(line)
     else:
-        messages.append(Message(at=at, lines=[line]))
+        messages.append(ChatMessage(at=at, lines=[line]))
 
 
-def _read_timed(lines: list[str], heads: dict[int, re.Match[str]], now: datetime) -> list[Message]:
-    messages: list[Message] = []
+def _parse_timestamped_messages(lines: list[str], heads: dict[int, re.Match[str]], now: datetime) -> list[ChatMessage]:
+    messages: list[ChatMessage] = []
     day = None
     for at, line in enumerate(lines):
         if found := heads.get(at):
-            message = Message(_WECOM.sub("", found["name"]).strip(), _read_moment(found, day, now))
+            message = ChatMessage(_WECOM.sub("", found["name"]).strip(), _parse_chat_timestamp(found, day, now))
             if found.groupdict().get("words"):  # taken from the line as it was written, not from its plain form
                 colons = found.string.count(":", 0, found.start("words"))
                 message.lines.append(re.split("[:：]", line, maxsplit=colons)[-1].strip())
             messages.append(message)
-        elif line[0] in "-—=" and (divider := _read_divider(line, now)):
+        elif line[0] in "-—=" and (divider := _parse_date_divider(line, now)):
             day = divider
         else:
-            _add_text(messages, line)
+            _append_message_text(messages, line)
     return messages
 
 
-def _read_untimed(lines: list[str], begins: set[int], now: datetime) -> list[Message]:
+def _parse_untimed_messages(lines: list[str], begins: set[int], now: datetime) -> list[ChatMessage]:
     """Parse messages headed by a name alone; a line with a time applies to the messages below it."""
-    named = [at for at, line in enumerate(lines) if _read_name_line(line, inline=False)]
-    inline = not named or (named[0] > 1 and any(_read_name_line(line, inline=True) for line in lines[: named[0]]))
+    named = [at for at, line in enumerate(lines) if _parse_speaker_line(line, inline=False)]
+    inline = not named or (named[0] > 1 and any(_parse_speaker_line(line, inline=True) for line in lines[: named[0]]))
     spaced = not inline and any(at in begins for at in named[1:])  # then a name without a gap above it is text
-    messages: list[Message] = []
+    messages: list[ChatMessage] = []
     since = None
     for at, line in enumerate(lines):
         if messages and not messages[-1].lines:
             messages[-1].lines.append(line)
-        elif found := _STAMP_ALONE.fullmatch(plain(line)):
-            since = _read_moment(found, None, now)
-        elif (begun := _read_name_line(line, inline=inline)) and not (
+        elif found := _STAMP_ALONE.fullmatch(normalize_input(line)):
+            since = _parse_chat_timestamp(found, None, now)
+        elif (begun := _parse_speaker_line(line, inline=inline)) and not (
             spaced and at != named[0] and at not in begins and not is_stamp(lines[at - 1])
         ):
             begun.at = since
             messages.append(begun)
         else:
-            _add_text(messages, line, since)
+            _append_message_text(messages, line, since)
     return messages
 
 
-def read_chat(text: str, now: datetime) -> list[Message]:
+def parse_chat_messages(text: str, now: datetime) -> list[ChatMessage]:
     r"""Parse pasted chat messages; `now` is local time, and without speakers' names each line is a message.
 
-    >>> chat = read_chat("王阿姨  09:12\n灯坏了\n三天了\n\n小李 09:15\n收到", datetime(2026, 12, 20, 10, 0))
+    >>> chat = parse_chat_messages("王阿姨  09:12\n灯坏了\n三天了\n\n小李 09:15\n收到", datetime(2026, 12, 20, 10, 0))
     >>> [(message.name, f"{message.at:%d %H:%M}", message.words) for message in chat]
     [('王阿姨', '20 09:12', '灯坏了\n三天了'), ('小李', '20 09:15', '收到')]
     """
-    need(len(text) <= LONGEST, _("一次最多粘贴 %(n)s 个字。") % {"n": LONGEST})
+    require(len(text) <= LONGEST, _("一次最多粘贴 %(n)s 个字。") % {"n": LONGEST})
     lines, begins = _split_lines(text)
-    heads = _find_heads(lines, begins)
-    messages = _read_timed(lines, heads, now) if heads else _read_untimed(lines, begins, now)
-    need(len(messages) <= MOST_MESSAGES, _("一次最多粘贴 %(n)s 条消息。") % {"n": MOST_MESSAGES})
+    heads = _find_message_headers(lines, begins)
+    messages = _parse_timestamped_messages(lines, heads, now) if heads else _parse_untimed_messages(lines, begins, now)
+    require(len(messages) <= MOST_MESSAGES, _("一次最多粘贴 %(n)s 条消息。") % {"n": MOST_MESSAGES})
     return [message for message in messages if message.lines]

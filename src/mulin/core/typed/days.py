@@ -12,9 +12,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.refusals import Refusal
-from mulin.core.typed.clocks import HALF, ROUGH_TIME, Clock, ask_half_of_day, parse_clock
-from mulin.core.typed.numerals import arabic
-from mulin.core.typed.text import plain_value, refuse
+from mulin.core.typed.clocks import DAY_PART_PATTERN, ROUGH_TIME, ParsedTime, build_am_pm_refusal, match_time_of_day
+from mulin.core.typed.numerals import convert_chinese_numerals
+from mulin.core.typed.text import build_quoting_refusal, normalize_for_parsing
 
 ZONE = ZoneInfo("Asia/Shanghai")
 YEARS = range(1850, 2150)  # any other year is a slip of the finger
@@ -58,7 +58,7 @@ _NO_DAY = (
 )
 
 
-def _year_first(written: str) -> str:
+def _normalize_english_date(written: str) -> str:
     """Rewrite a date with an English month name as 2026-11-03, leaving other text unchanged."""
     found = next((found for form in _ENGLISH_DAYS if (found := form.fullmatch(written))), None)
     if found is None:
@@ -66,35 +66,37 @@ def _year_first(written: str) -> str:
     return f"{found['year']}-{_MONTHS.index(found['month']) + 1}-{found['day']}{found['time'] or ''}"
 
 
-def _begin(text: str) -> tuple[date, str]:
+def _parse_leading_date(text: str) -> tuple[date, str]:
     """Return the date that a text begins with, and the rest of the text."""
-    written = _year_first(plain_value(text))
+    written = _normalize_english_date(normalize_for_parsing(text))
     if not written:
         raise Refusal(_("这里还没有填"))
     weekday = _WEEKDAY.search(written)
     spelled = _AROUND.sub("", _NOUGHT.sub("〇", _WEEKDAY.sub(" ", written).strip())).replace("年元月", "年1月")
-    written = "" if _ROUGHLY.search(spelled) or ROUGH_TIME.search(spelled) else arabic(spelled).strip()
+    written = (
+        "" if _ROUGHLY.search(spelled) or ROUGH_TIME.search(spelled) else convert_chinese_numerals(spelled).strip()
+    )
     found = next((found for form in _DAYS if (found := form.match(written))), None)
     if found is None:
         other = _("看不懂日期“%(text)s”。请像 2026-11-03 这样写。")
-        raise refuse(next((why for form, why in _NO_DAY if form.fullmatch(written)), other), text)
+        raise build_quoting_refusal(next((why for form, why in _NO_DAY if form.fullmatch(written)), other), text)
     if found["day"] is None:
-        raise refuse(_("“%(text)s”没有写是哪一天，请像 2026-11-03 这样写。"), text)
+        raise build_quoting_refusal(_("“%(text)s”没有写是哪一天，请像 2026-11-03 这样写。"), text)
     try:
         read = date(int(found["year"]), int(found["month"]), int(found["day"]))
     except ValueError as error:
-        raise refuse(_("没有“%(text)s”这一天，请核对。"), text) from error
+        raise build_quoting_refusal(_("没有“%(text)s”这一天，请核对。"), text) from error
     if read.year not in YEARS:
-        raise refuse(_("请核对“%(text)s”的年份。"), text)
+        raise build_quoting_refusal(_("请核对“%(text)s”的年份。"), text)
     if weekday and "一二三四五六日".index(weekday[1].replace("天", "日")) != read.weekday():
-        raise refuse(_("“%(text)s”的日期和星期对不上，请核对。"), text)
+        raise build_quoting_refusal(_("“%(text)s”的日期和星期对不上，请核对。"), text)
     return read, written[found.end() :].strip()
 
 
-def _time(written: str) -> tuple[Clock, tzinfo] | None:
+def _parse_time_and_zone(written: str) -> tuple[ParsedTime, tzinfo] | None:
     """Return the time of day and its time zone, or None if the text is no time."""
     found = _ZONED.fullmatch(written)
-    read = parse_clock(found["clock"]) if found else None
+    read = match_time_of_day(found["clock"]) if found else None
     if found is None or read is None:
         return None
     zone = found["zone"]
@@ -108,51 +110,51 @@ def _time(written: str) -> tuple[Clock, tzinfo] | None:
     return (read, timezone(-ahead if zone[0] == "-" else ahead)) if ahead < timedelta(days=1) else None
 
 
-def moment(text: str, *, twenty_four: bool = False) -> datetime:
+def parse_typed_datetime(text: str, *, twenty_four: bool = False) -> datetime:
     """Parse a date and time; a date alone means its midnight, and the default zone is Shanghai.
 
     A time like 3:05 is asked about, unless the text is known to come from a `twenty_four` hour clock.
 
     Examples
     --------
-    >>> moment("2026年11月3日 下午8时5分").isoformat(), moment("20261103 0805").isoformat()
+    >>> parse_typed_datetime("2026年11月3日 下午8时5分").isoformat(), parse_typed_datetime("20261103 0805").isoformat()
     ('2026-11-03T20:05:00+08:00', '2026-11-03T08:05:00+08:00')
     """
-    begun, rest = _begin(text)
-    found = _time(rest) if rest else (Clock(timedelta(), certain=True), ZONE)
+    begun, rest = _parse_leading_date(text)
+    found = _parse_time_and_zone(rest) if rest else (ParsedTime(timedelta(), certain=True), ZONE)
     if found is None:
-        raise refuse(_("看不懂时间“%(text)s”。请像 2026-11-03 08:05 这样写。"), text)
+        raise build_quoting_refusal(_("看不懂时间“%(text)s”。请像 2026-11-03 08:05 这样写。"), text)
     read, zone = found
     if read.doubtful and (read.spoken or not twenty_four):
-        raise ask_half_of_day(read, text)
+        raise build_am_pm_refusal(read, text)
     return (datetime.combine(begun, time(), tzinfo=zone) + read.after_midnight).astimezone(ZONE)
 
 
-def day(text: str) -> date:
+def parse_typed_date(text: str) -> date:
     """Parse a typed date; a time after it is ignored, unless its time zone changes the date.
 
     Examples
     --------
-    >>> [day(text).isoformat() for text in ("2024.3.5", "20240305", "2024年3月5日 星期二", "二〇二四年三月五日")]
+    >>> [parse_typed_date(text).isoformat() for text in ("2024.3.5", "20240305", "2024年3月5日 星期二", "二〇二四年三月五日")]
     ['2024-03-05', '2024-03-05', '2024-03-05', '2024-03-05']
     """
-    begun, rest = _begin(text)
-    found = _time(rest) if rest else None
-    if rest and found is None and not re.fullmatch(HALF, rest):
-        raise refuse(_("看不懂日期“%(text)s”。请像 2026-11-03 这样写。"), text)
-    return begun if found is None or found[1] is ZONE else moment(text).date()
+    begun, rest = _parse_leading_date(text)
+    found = _parse_time_and_zone(rest) if rest else None
+    if rest and found is None and not re.fullmatch(DAY_PART_PATTERN, rest):
+        raise build_quoting_refusal(_("看不懂日期“%(text)s”。请像 2026-11-03 这样写。"), text)
+    return begun if found is None or found[1] is ZONE else parse_typed_datetime(text).date()
 
 
 @lru_cache(maxsize=1000)  # a roll of a whole street names some hundred of them
-def year(text: str) -> int:
+def parse_birth_year(text: str) -> int:
     """Parse a year of birth, also from a full date or month of birth.
 
     Examples
     --------
-    >>> [year(text) for text in ("1944", "1944.3", "1944年3月生", "19440305", "一九四四年", "1,944.00")]
+    >>> [parse_birth_year(text) for text in ("1944", "1944.3", "1944年3月生", "19440305", "一九四四年", "1,944.00")]
     [1944, 1944, 1944, 1944, 1944, 1944]
     """
-    written = re.sub(r" ?(?:出生|生人|生)$", "", arabic(plain_value(text)))
+    written = re.sub(r" ?(?:出生|生人|生)$", "", convert_chinese_numerals(normalize_for_parsing(text)))
     if republic := _REPUBLIC.fullmatch(written):
         return 1911 + int(republic[1])
     written = _LUNAR.sub(r"\1", written)
@@ -161,28 +163,28 @@ def year(text: str) -> int:
     found = _YEAR.fullmatch(written)
     read = int(found["year"]) if found else 0
     if not found and re.match(r"\d{8}(?!\d)|\d{4}\D", written):
-        read = day(written).year
+        read = parse_typed_date(written).year
     if read not in YEARS:
-        raise refuse(_("看不懂出生年份“%(text)s”。请写四位数字，像 1944 这样；不写年龄。"), text)
+        raise build_quoting_refusal(_("看不懂出生年份“%(text)s”。请写四位数字，像 1944 这样；不写年龄。"), text)
     return read
 
 
-def read_term(text: str) -> tuple[date, date]:
+def parse_date_range(text: str) -> tuple[date, date]:
     """Parse the first and last day of a period from one text, in which both dates are written in full.
 
     Examples
     --------
-    >>> [day.isoformat() for day in read_term("2024.1.1-2028.12.31")]
+    >>> [parse_typed_date.isoformat() for parse_typed_date in parse_date_range("2024.1.1-2028.12.31")]
     ['2024-01-01', '2028-12-31']
     """
-    written = plain_value(text)
+    written = normalize_for_parsing(text)
     found = set()
     for mark in _UNTIL.finditer(written):  # a dash also stands inside a day, so every one is tried
         with suppress(Refusal):
-            found.add((day(written[: mark.start()]), day(written[mark.end() :])))
+            found.add((parse_typed_date(written[: mark.start()]), parse_typed_date(written[mark.end() :])))
     if len(found) != 1:
-        raise refuse(_("看不懂期限“%(text)s”。起止两天都请写全，像 2024-01-01至2028-12-31 这样。"), text)
+        raise build_quoting_refusal(_("看不懂期限“%(text)s”。起止两天都请写全，像 2024-01-01至2028-12-31 这样。"), text)
     first, last = found.pop()
     if last < first:
-        raise refuse(_("“%(text)s”的结束日在开始日之前，请核对。"), text)
+        raise build_quoting_refusal(_("“%(text)s”的结束日在开始日之前，请核对。"), text)
     return first, last

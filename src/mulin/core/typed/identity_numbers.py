@@ -20,31 +20,31 @@ _INSIDE = re.compile(r"(?<!\d)(\d{6})[ -]?(?:1[89]|20|１[８９]|２０)\d{6}[ 
 _FIRST_YEAR = 1880
 
 
-def normalise(text: str) -> str:
+def normalise_identity_number(text: str) -> str:
     """Strip spaces and spreadsheet text markers from an identity number, with ASCII digits and a capital X."""
     return _NOISE.sub("", unicodedata.normalize("NFKC", text).strip()).upper().replace("×", "X").replace("Х", "X")
 
 
-def compute_check_digit(first: str) -> str:
+def compute_identity_check_digit(first: str) -> str:
     """Return the check character of an identity number that begins with these 17 digits.
 
     Examples
     --------
-    >>> compute_check_digit("99010119350308012")
+    >>> compute_identity_check_digit("99010119350308012")
     '4'
     """
     return _CHECKS[sum(int(digit) * weight for digit, weight in zip(first, _WEIGHTS, strict=True)) % 11]
 
 
-def is_masked(text: str) -> bool:
+def is_masked_identity_number(text: str) -> bool:
     """Return whether asterisks or similar signs replace some digits of an identity number."""
-    return bool(_MASKED.fullmatch(normalise(text)))
+    return bool(_MASKED.fullmatch(normalise_identity_number(text)))
 
 
-def read_identity_number(text: str) -> str:
+def parse_identity_number(text: str) -> str:
     """Validate an identity number and return its 18 characters, extending an old 15-digit one."""
-    written = normalise(text)
-    if is_masked(written):
+    written = normalise_identity_number(text)
+    if is_masked_identity_number(written):
         raise Refusal(_("身份证号有几位被遮住了，不能登记。请填完整的号码，或者留空。"))
     if _ROUNDED.fullmatch(written):
         raise Refusal(_("身份证号被表格当成了数字，后几位已经丢失。请把这一列设成“文本”，再重新输入。"))
@@ -52,18 +52,18 @@ def read_identity_number(text: str) -> str:
         raise Refusal(_("身份证号只有数字，最后一位可以是 X。护照等其他证件的号码不在这里登记。"))
     if len(written) == OLD_LENGTH and written.isdigit():
         written = f"{written[:6]}19{written[6:]}"
-        written += compute_check_digit(written)
+        written += compute_identity_check_digit(written)
     if len(written) != LENGTH:
         raise Refusal(_("身份证号应是 18 位，这里有 %(n)s 位。") % {"n": len(written)})
-    if written[-1] != compute_check_digit(written[:-1]):
+    if written[-1] != compute_identity_check_digit(written[:-1]):
         if written.endswith("000"):
             raise Refusal(_("身份证号被表格当成了数字，后几位已经丢失。请把这一列设成“文本”，再重新输入。"))
         raise Refusal(_("身份证号的校验位对不上，有一位写错了，请对照证件核对。"))
-    read_birth_date(written)
+    extract_birth_date(written)
     return written
 
 
-def read_birth_date(number: str) -> date:
+def extract_birth_date(number: str) -> date:
     """Return the date of birth in an 18-character identity number."""
     try:
         born = date(int(number[6:10]), int(number[10:12]), int(number[12:14]))
@@ -74,40 +74,40 @@ def read_birth_date(number: str) -> date:
     return born
 
 
-def is_male(number: str) -> bool:
+def is_male_identity_number(number: str) -> bool:
     """Return whether an 18-character identity number belongs to a man."""
     return int(number[16]) % 2 == 1
 
 
-def mask(number: str) -> str:
+def mask_identity_number(number: str) -> str:
     """Hide the date of birth in an identity number, for public notices.
 
     Examples
     --------
-    >>> mask("990101193503080124")
+    >>> mask_identity_number("990101193503080124")
     '990101********0124'
     """
     return f"{number[:6]}{'*' * 8}{number[14:]}" if number else ""
 
 
-def mask_numbers(text: str) -> str:
+def mask_identity_numbers_in_text(text: str) -> str:
     """Hide the date of birth in anything in a text that looks like an identity number.
 
     Examples
     --------
-    >>> mask_numbers("号码 99010119350308012X，电话 13800000001")
+    >>> mask_identity_numbers_in_text("号码 99010119350308012X，电话 13800000001")
     '号码 990101********012X，电话 13800000001'
     """
     return _INSIDE.sub(lambda found: f"{found[1]}{'*' * 8}{found[2]}", text)
 
 
-def fits_mask(masked: str, number: str) -> bool:
+def matches_masked_number(masked: str, number: str) -> bool:
     """Return whether a masked identity number could be this one; a run of stars may hide any length.
 
     Examples
     --------
-    >>> fits_mask("990101****0124", "990101193503080124"), fits_mask("990101********0125", "990101193503080124")
+    >>> matches_masked_number("990101****0124", "990101193503080124"), matches_masked_number("990101********0125", "990101193503080124")
     (True, False)
     """
-    shown = re.split(r"[*#●•?]+|X{2,}", normalise(masked))
+    shown = re.split(r"[*#●•?]+|X{2,}", normalise_identity_number(masked))
     return 1 < len(shown) <= LENGTH // 2 and bool(re.fullmatch(".+".join(map(re.escape, shown)), number))

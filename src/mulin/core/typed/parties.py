@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from django.utils.translation import gettext as _
 
 from mulin.core.typed import numerals, phones
-from mulin.core.typed.text import plain
+from mulin.core.typed.text import normalize_input
 
 LONGEST_LINE = 200
 SPOKEN = "[零〇一二两三四五六七八九十]"
@@ -90,7 +90,7 @@ def _take(pattern: re.Pattern[str], text: str) -> tuple[re.Match[str] | None, st
 
 
 def _read_counts(found: re.Match[str] | None) -> int:
-    return sum(int(numerals.arabic(count)) for count in found.groups() if count) if found else 0
+    return sum(int(numerals.convert_chinese_numerals(count)) for count in found.groups() if count) if found else 0
 
 
 def _read_size(text: str) -> tuple[int, str]:
@@ -118,7 +118,12 @@ def _take_door(text: str) -> tuple[str, str]:
     """The door and the rest. A nickname often has the door already, so its repetition goes too."""
     door, text = _take(_DOOR, text)
     again, rest = _take(_DOOR, text)
-    if door and again and re.findall(r"\d+", numerals.arabic(door[0])) == re.findall(r"\d+", numerals.arabic(again[0])):
+    if (
+        door
+        and again
+        and re.findall(r"\d+", numerals.convert_chinese_numerals(door[0]))
+        == re.findall(r"\d+", numerals.convert_chinese_numerals(again[0]))
+    ):
         text = rest
     return door[0].strip() if door else "", text
 
@@ -140,9 +145,9 @@ def read_party(line: str) -> Party:
     >>> party.words, party.door, party.phone, party.size
     (('王阿姨',), '5幢302', '13800001234', 2)
     """
-    text = plain(line.replace("➕", "+"))[:LONGEST_LINE]
+    text = normalize_input(line.replace("➕", "+"))[:LONGEST_LINE]
     phone, text = _take(_PHONE, _GLUED_PHONE.sub(" ", text) if re.search(r"(?<!\d)\d{14,15}(?!\d)", text) else text)
-    number = phones.digits(phone[0]) if phone and phones.is_one(phone[0]) else ""
+    number = phones.extract_phone_digits(phone[0]) if phone and phones.looks_like_phone_number(phone[0]) else ""
     door, text = _take_door(_AGE.sub(" ", _BROKEN_PHONE.sub(" ", _PHONE.sub(" ", text))))
     size, text = _read_size(re.sub(r"(?<!\d)1[3-9]\d$", "", text))  # what is left of 138…
     withdrawn, text = _take(_WITHDRAWN, text)

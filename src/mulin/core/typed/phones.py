@@ -8,8 +8,8 @@ from collections.abc import Container
 from django.utils.translation import gettext as _
 
 from mulin.core.refusals import Refusal
-from mulin.core.typed.numerals import arabic
-from mulin.core.typed.text import LONGEST, plain, plain_value, refuse
+from mulin.core.typed.numerals import convert_chinese_numerals
+from mulin.core.typed.text import LONGEST, build_quoting_refusal, normalize_for_parsing, normalize_input
 
 _MOBILE = re.compile(r"1[3-9][0-9]{9}")
 _NOTHING_ELSE = re.compile(r"\+?(?:[\s()-]*\d){7,}[\s()-]*")
@@ -27,18 +27,20 @@ _INVENTED = "000"  # no network has such numbers, so the demo and exercises use 
 _BORN = re.compile(r"(?:19\d|20[0-2])\d(?:[ -]\d{1,2}){0,2}|19\d\d(?:0[1-9]|1[0-2])[0-3]\d")
 
 
-def clean(text: str, stored: Container[str] = ()) -> str:
+def clean_phone_number(text: str, stored: Container[str] = ()) -> str:
     """Validate a telephone number and return the form to store; empty or already `stored` text passes as is.
 
     Examples
     --------
-    >>> clean("０５７１－88 00 12 34"), clean("138.0000.1234。"), clean("0571-88001234 分机 801")
+    >>> clean_phone_number("０５７１－88 00 12 34"), clean_phone_number("138.0000.1234。"), clean_phone_number("0571-88001234 分机 801")
     ('0571-88 00 12 34', '138-0000-1234', '0571-88001234转801')
 
     """
     if _MOBILE.fullmatch(text) or text in stored:
         return text  # as nearly all are written; and a new range of mobile numbers opens before the library lists it
-    kept = arabic(plain_value(text).replace("幺", "一")).removesuffix(".0")  # a spreadsheet's number
+    kept = convert_chinese_numerals(normalize_for_parsing(text).replace("幺", "一")).removesuffix(
+        ".0"
+    )  # a spreadsheet's number
     kept = kept[label.end() :] if (label := _LABEL.match(kept)) and label.end() < len(kept) else kept
     refuse_identity_number(kept)
     kept = _EXTENSION.sub("转", re.sub(r"(?<=\d)[.·](?=\d)", "-", kept))
@@ -50,12 +52,14 @@ def clean(text: str, stored: Container[str] = ()) -> str:
         raise Refusal(_("“%(text)s”像是两个电话号码，请只留一个。") % said)
     if _BORN.fullmatch(own):
         raise Refusal(_("“%(text)s”像是出生年月，不是电话号码。") % said)
-    if not _WRITTEN.fullmatch(kept) or len(digits(kept)) < 3:
+    if not _WRITTEN.fullmatch(kept) or len(extract_phone_digits(kept)) < 3:
         raise Refusal(_("电话号码只写数字，比如 13800001234 或 0571-88001234。"))
-    if re.match(r"1[3-9]", digits(own)) and len(digits(own)) not in {*range(7), 11}:
-        raise Refusal(_("手机号码是 11 位，“%(text)s”有 %(n)s 位，请核对。") % {**said, "n": len(digits(own))})
-    if not _can_exist(own):
-        raise refuse(_("没有“%(text)s”这样的电话号码，请核对位数和区号。"), kept)
+    if re.match(r"1[3-9]", extract_phone_digits(own)) and len(extract_phone_digits(own)) not in {*range(7), 11}:
+        raise Refusal(
+            _("手机号码是 11 位，“%(text)s”有 %(n)s 位，请核对。") % {**said, "n": len(extract_phone_digits(own))}
+        )
+    if not _is_possible_phone_number(own):
+        raise build_quoting_refusal(_("没有“%(text)s”这样的电话号码，请核对位数和区号。"), kept)
     return kept
 
 
@@ -65,9 +69,9 @@ def refuse_identity_number(text: str) -> None:
         raise Refusal(_("这像是身份证号，不是电话号码。"))
 
 
-def _can_exist(number: str) -> bool:
+def _is_possible_phone_number(number: str) -> bool:
     """Return whether a telephone number can exist; an extension may follow it after a dash."""
-    figures = digits(number)
+    figures = extract_phone_digits(number)
     at_home = _LOCAL.fullmatch(figures) or _MOBILE.fullmatch(figures) or figures.startswith(_INVENTED)
     if _SHORT.fullmatch(number) or (at_home and "+" not in number):
         return True
@@ -81,43 +85,47 @@ def _can_exist(number: str) -> bool:
     except phonenumbers.NumberParseException:
         return False
     own, _dash, extension = number.rpartition("-")
-    return len(digits(own)) > 6 and len(extension) < 5 and _is_whole(own)
+    return len(extract_phone_digits(own)) > 6 and len(extension) < 5 and _is_complete_landline(own)
 
 
-def _is_whole(number: str) -> bool:
+def _is_complete_landline(number: str) -> bool:
     """Return whether the part before a supposed extension is a complete landline number."""
-    return not _MOBILE.fullmatch(digits(number)) and "-" not in number[5:] and _can_exist(number)
+    return (
+        not _MOBILE.fullmatch(extract_phone_digits(number))
+        and "-" not in number[5:]
+        and _is_possible_phone_number(number)
+    )
 
 
-def is_one(text: str) -> bool:
+def looks_like_phone_number(text: str) -> bool:
     """Return whether a text is nothing but a telephone number, as when one is typed in a name field.
 
-    >>> [is_one(text) for text in ("138 0000 1234", "（0571）88001234", "3-201", "３幢的老李")]
+    >>> [looks_like_phone_number(text) for text in ("138 0000 1234", "（0571）88001234", "3-201", "３幢的老李")]
     [True, True, False, False]
     """
-    return len(text) <= LONGEST and _NOTHING_ELSE.fullmatch(plain(text)) is not None
+    return len(text) <= LONGEST and _NOTHING_ELSE.fullmatch(normalize_input(text)) is not None
 
 
-def looked_up(text: str) -> str:
+def parse_phone_search(text: str) -> str:
     """Return the digits of a telephone number typed as a search, or "" if the text is no such number.
 
-    >>> looked_up("+86 138 0000 1234"), looked_up("１３８－００００－１２３４"), looked_up("86 138.0000.1234")
+    >>> parse_phone_search("+86 138 0000 1234"), parse_phone_search("１３８－００００－１２３４"), parse_phone_search("86 138.0000.1234")
     ('13800001234', '13800001234', '13800001234')
-    >>> looked_up("王桂芳"), looked_up("3-201"), looked_up("0571-88001234转801")
+    >>> parse_phone_search("王桂芳"), parse_phone_search("3-201"), parse_phone_search("0571-88001234转801")
     ('', '', '057188001234')
     """
-    written = arabic(plain(text[: LONGEST + 1]).replace("幺", "一"))
+    written = convert_chinese_numerals(normalize_input(text[: LONGEST + 1]).replace("幺", "一"))
     own = re.sub(r"(?<=\d)[.·](?=\d)", "-", _EXTENSION.sub("转", written).partition("转")[0])
-    if not is_one(own):
+    if not looks_like_phone_number(own):
         return ""
-    found = digits(own)
+    found = extract_phone_digits(own)
     return found[2:] if re.fullmatch(r"861[3-9]\d{9}", found) else found
 
 
-def digits(text: str) -> str:
+def extract_phone_digits(text: str) -> str:
     """Return only the digits of a telephone number, without China's country code, for comparing.
 
-    >>> digits("+86 138-0000-1234")
+    >>> extract_phone_digits("+86 138-0000-1234")
     '13800001234'
     """
     return text if _MOBILE.fullmatch(text) else re.sub(r"\D+", "", _CHINA.sub("", text))

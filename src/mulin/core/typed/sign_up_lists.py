@@ -8,10 +8,10 @@ from itertools import pairwise
 
 from django.utils.translation import gettext as _
 
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 from mulin.core.typed import chats, numerals
 from mulin.core.typed.parties import LONGEST_LINE, SPOKEN, Party, is_like_a_name, read_party
-from mulin.core.typed.text import plain
+from mulin.core.typed.text import normalize_input
 
 LONGEST, MOST_LINES = 30_000, 300
 
@@ -51,7 +51,7 @@ _HEADING = re.compile(
 
 
 @dataclass(frozen=True)
-class Entry:
+class SignUpLine:
     """One line of a sign-up list, with its running `number` split off (None if it has none)."""
 
     number: int | None
@@ -64,7 +64,7 @@ class Entry:
 class SignUpList:
     """A parsed sign-up list: its entries, and the `other` lines (headings, examples, empty numbers)."""
 
-    entries: tuple[Entry, ...]
+    entries: tuple[SignUpLine, ...]
     other: tuple[str, ...]
 
 
@@ -95,9 +95,9 @@ class _Line:
         return bool(re.search(r"\d\D+\d{3}", read_party(self.text).door))
 
 
-def _split_run_on(line: str) -> list[str]:
+def _split_run_on_entries(line: str) -> list[str]:
     """Split a line that holds several entries, as when line breaks were lost: 1.张三 2.李四 3.王五."""
-    first = _NUMBER.match(plain(line))
+    first = _NUMBER.match(normalize_input(line))
     last, cuts = int(first[1]) if first and first[1] else 0, [0]
     for found in _RUN_ON.finditer(line):
         number = int(found[1] or found[2])
@@ -113,9 +113,9 @@ def _split_numbers(written: list[str]) -> list[_Line]:
     """Take off each line's running number. In 5 201 it is a building, unless the line above has the number 4."""
     lines, last = [], 0
     for line in written:
-        text = plain(line)
+        text = normalize_input(line)
         found = None if _NO_NUMBER.match(text) else _NUMBER.match(text)
-        number = int(numerals.arabic(found[1] or found[2])) if found else None
+        number = int(numerals.convert_chinese_numerals(found[1] or found[2])) if found else None
         if found is None or number is None or (_NUMBER_OR_DOOR.match(text) and number != last + 1):
             lines.append(_Line(line, None, text))
         else:
@@ -215,34 +215,37 @@ def _mark_heading(above: list[_Line], run: list[_Line], *, first: bool) -> None:
             first = False
 
 
-def _list_entries(lines: list[_Line]) -> list[Entry]:
+def _list_entries(lines: list[_Line]) -> list[SignUpLine]:
     entries = []
     for line in lines:
         if not line.aside:
             party = read_party(line.text)
             if (line.unsure or line.is_sentence) and not party.withdrawn:
                 party = replace(party, doubt=_("像是一句说明，可能不是报名。"))
-            entries.append(Entry(line.number, line.text[:LONGEST_LINE], party))
+            entries.append(SignUpLine(line.number, line.text[:LONGEST_LINE], party))
     return entries
 
 
-def read_sign_up_list(text: str) -> SignUpList:
+def parse_sign_up_list(text: str) -> SignUpList:
     r"""Read a pasted list. In one without numbers, every line that is not a heading is an entry.
 
     A line that a later copy of the list repeats counts once.
 
-    >>> read = read_sign_up_list("#接龙\n剪纸课\n例 3-201 张三\n\n1. 王桂芳\n2. 李志强+1\n3.")
+    >>> read = parse_sign_up_list("#接龙\n剪纸课\n例 3-201 张三\n\n1. 王桂芳\n2. 李志强+1\n3.")
     >>> [(entry.number, entry.party.words, entry.party.size) for entry in read.entries], read.other
     ([(1, ('王桂芳',), 1), (2, ('李志强',), 2)], ('#接龙', '剪纸课', '例 3-201 张三', '3.'))
     """
-    need(len(text) <= LONGEST, _("一次最多粘贴 %(n)s 个字。") % {"n": LONGEST})
+    require(len(text) <= LONGEST, _("一次最多粘贴 %(n)s 个字。") % {"n": LONGEST})
     written = [
-        part for line in text.translate(_CIRCLED).splitlines() if plain(line) for part in _split_run_on(line.strip())
+        part
+        for line in text.translate(_CIRCLED).splitlines()
+        if normalize_input(line)
+        for part in _split_run_on_entries(line.strip())
     ]
-    need(len(written) <= MOST_LINES, _("一次最多粘贴 %(n)s 行。") % {"n": MOST_LINES})
+    require(len(written) <= MOST_LINES, _("一次最多粘贴 %(n)s 行。") % {"n": MOST_LINES})
     lines = _split_numbers(written)
     _mark_messages(lines)
-    entries: list[Entry] = []
+    entries: list[SignUpLine] = []
     runs, heading = _split_runs(lines), set[str]()
     for at, (above, run) in enumerate(runs):
         for line in [*above, *run]:

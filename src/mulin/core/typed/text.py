@@ -20,33 +20,33 @@ _QUOTES = " '\"“”‘’「」"
 _STOPS = "。.，,、；;"
 
 
-def plain(text: str) -> str:
+def normalize_input(text: str) -> str:
     r"""Normalise a short typed value: one character width, one dash, no invisible signs, outer spaces or quotes.
 
     The full stop that a dictation ends with goes too. Not for names, and not for what somebody said: those are kept as
     they were written.
 
-    >>> plain("　ＫＫＶＫ－６６ＪＮ。"), plain("“138 0000 0000”"), plain("3—201\u200b")
+    >>> normalize_input("　ＫＫＶＫ－６６ＪＮ。"), normalize_input("“138 0000 0000”"), normalize_input("3—201\u200b")
     ('KKVK-66JN', '138 0000 0000', '3-201')
     """
     kept = " ".join(unicodedata.normalize("NFKC", _INVISIBLE.sub("", text)).translate(_DASHES).split())
     return kept.lstrip(_QUOTES).rstrip(_QUOTES + _STOPS)
 
 
-def plain_value(text: str, longest: int = LONGEST) -> str:
-    """Return the `plain` text in lower case, refusing one that is too long to be a single value."""
+def normalize_for_parsing(text: str, longest: int = LONGEST) -> str:
+    """Return the `normalize_input` text in lower case, refusing one that is too long to be a single value."""
     short = " ".join(text.split())
     if len(short) > longest:
-        raise refuse(_("“%(text)s…”太长了，这里只写一项。"), short)
-    return plain(short).lower()
+        raise build_quoting_refusal(_("“%(text)s…”太长了，这里只写一项。"), short)
+    return normalize_input(short).lower()
 
 
-def refuse(why: str | Promise, text: str) -> Refusal:
+def build_quoting_refusal(why: str | Promise, text: str) -> Refusal:
     """Build a refusal whose message quotes the start of the input as `%(text)s`."""
     return Refusal(str(why) % {"text": " ".join(text.split())[:QUOTED]})
 
 
-def as_uuid(text: str) -> UUID | None:
+def parse_uuid(text: str) -> UUID | None:
     """Parse a uuid from a button value or URL, or return None if the text is not one."""
     try:
         return UUID(text)

@@ -15,7 +15,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Changed
-from mulin.core.submit import rebase, status, submit
+from mulin.core.submit import get_form_status_code, refusal_as_form_error, update_form_version
 
 Text = str | Promise
 PARAMETER = "do"  # names the action, in the query of its page and in the posted form
@@ -68,7 +68,7 @@ class Action:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Subject:
+class ActionSubject:
     """The object of a staff action: a record, or the selected rows of a list.
 
     `context` is called only when a page is rendered. `facts` is the template beside the form.
@@ -83,17 +83,17 @@ class Subject:
     layout: str = "desk.html"
 
 
-def choose_layout(viewer: Viewer) -> str:
+def choose_base_template(viewer: Viewer) -> str:
     """Return the staff base template, or the residents' one, with larger type, for a viewer without grants."""
     return "desk.html" if viewer.grants else "base.html"
 
 
-def serve_action(request: HttpRequest, subject: Subject, action: Action, name: str = "") -> HttpResponse:
+def serve_action(request: HttpRequest, subject: ActionSubject, action: Action, name: str = "") -> HttpResponse:
     """Show an action's form, or run the action on POST; a refused form is redisplayed with its input."""
     form = action.form(request.POST, request.FILES) if request.method == "POST" else action.form()
     if form.is_valid():
         upload = next((key for key, field in form.fields.items() if field.widget.needs_multipart_form), "")
-        with submit(form, files=upload) as tried:
+        with refusal_as_form_error(form, files=upload) as tried:
             result = action.run(form)
             if action.success:
                 messages.success(
@@ -104,21 +104,21 @@ def serve_action(request: HttpRequest, subject: Subject, action: Action, name: s
             return redirect(result if isinstance(result, str) and result.startswith("/") else subject.url)
         # Only once she has been told of the newer version is saving over it her choice.
         if isinstance(tried.refusal, Changed) and VERSION in form.initial:
-            rebase(form, form.initial[VERSION])
+            update_form_version(form, form.initial[VERSION])
     response = render_action(request, subject, action, name, form)
-    response.status_code = status(request)
+    response.status_code = get_form_status_code(request)
     return response
 
 
 def render_action(
-    request: HttpRequest, subject: Subject, action: Action, name: str, form: forms.BaseForm
+    request: HttpRequest, subject: ActionSubject, action: Action, name: str, form: forms.BaseForm
 ) -> HttpResponse:
     """Render an action's page with the given form; call this directly for a button that only previews."""
     context = {**subject.context(), "subject": subject, "action": action, "action_name": name, "form": form}
     return render(request, "workbench/action.html", context)
 
 
-def requested_action(request: HttpRequest, default_post: str = "") -> str:
+def get_requested_action(request: HttpRequest, default_post: str = "") -> str:
     """Return the name of the action that was posted, or whose page was asked for."""
     name = request.POST.get(PARAMETER) or request.GET.get(PARAMETER, "")
     return name or (default_post if request.method == "POST" else "")

@@ -13,7 +13,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.workbench.action_pages import Text
 
 Rows = QuerySet[Any] | Sequence[Any]
@@ -70,7 +70,7 @@ class Column:
 
     def build_cell(self, row: object) -> Cell:
         """Return this column's cell for a row."""
-        value = self.cell(row) if callable(self.cell) else read_lookup(row, self.cell)
+        value = self.cell(row) if callable(self.cell) else resolve_attribute_path(row, self.cell)
         return value if isinstance(value, Cell) else Cell("" if value is None else value)
 
 
@@ -92,10 +92,10 @@ def build_due_cell(due: date | None, today: date) -> Cell:
         text, style = ngettext("剩 %(n)s 天", "剩 %(n)s 天", left) % {"n": left}, ""
     else:
         text, style = _("今天到期"), "soon"
-    return Cell(text, note=short_day(due, today), style=style, value=due)
+    return Cell(text, note=format_short_date(due, today), style=style, value=due)
 
 
-def read_lookup(row: Any, lookup: str) -> Any:
+def resolve_attribute_path(row: Any, lookup: str) -> Any:
     """Follow a lookup such as "holder__name" through a row's attributes; None if a link is empty."""
     for name in lookup.split("__"):
         if row is None:
@@ -109,6 +109,6 @@ def sort_rows(rows: Rows, order: str) -> Rows:
     lookup, descending = order.removeprefix("-"), order.startswith("-")
     if isinstance(rows, QuerySet):
         return rows.order_by(F(lookup).desc(nulls_last=True) if descending else F(lookup).asc(nulls_last=True), "pk")
-    value = partial(read_lookup, lookup=lookup)
+    value = partial(resolve_attribute_path, lookup=lookup)
     known = sorted((row for row in rows if value(row) is not None), key=value, reverse=descending)
     return known + [row for row in rows if value(row) is None]

@@ -13,23 +13,23 @@ from django.utils.translation import gettext as _
 from mulin.core.fields import DayField, MomentField
 from mulin.core.gate import Viewer
 from mulin.core.records import day_corrections
-from mulin.core.records.day_corrections import TypedDay
+from mulin.core.records.day_corrections import CorrectableDate
 from mulin.core.workbench.action_pages import VERSION, Action
 
 CORRECT_DAY = "correct_day"
 
 
-class DaysForm(forms.Form):
+class DateCorrectionForm(forms.Form):
     """A form with every correctable date of a record; a field left empty keeps its date."""
 
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
-    def __init__(self, *sent: Any, days: list[TypedDay]) -> None:
+    def __init__(self, *sent: Any, days: list[CorrectableDate]) -> None:
         super().__init__(*sent)
-        self.initial = {VERSION: day_corrections.compute_version(days), **{day.name: day.value for day in days}}
+        self.initial = {VERSION: day_corrections.compute_dates_version(days), **{day.name: day.value for day in days}}
         for day in days:
             kind = MomentField if isinstance(day.value, datetime) else DayField
-            recorded = _("现在记的是 %(day)s") % {"day": day_corrections.describe(day.value)}
+            recorded = _("现在记的是 %(day)s") % {"day": day_corrections.format_date_with_year(day.value)}
             self.fields[day.name] = kind(label=day.label, required=False, help_text=recorded)
 
     @property
@@ -38,21 +38,21 @@ class DaysForm(forms.Form):
         return {name: value for name, value in self.cleaned_data.items() if value and name != VERSION}
 
 
-def build_day_action(row: Model, viewer: Viewer) -> Action | None:
+def build_date_correction_action(row: Model, viewer: Viewer) -> Action | None:
     """Return the action that corrects a row's dates, or None if the viewer may not correct them."""
-    source = day_corrections.find_source(row)
+    source = day_corrections.find_correctable_date_source(row)
     if source is None or not source.may_correct(row, viewer):
         return None
     days = list(source.list_days(row))
 
-    def correct(form: DaysForm) -> None:
+    def correct(form: DateCorrectionForm) -> None:
         based_on = form.cleaned_data[VERSION]
-        day_corrections.correct_days(row=row, days=form.days, based_on=based_on, by=viewer, now=timezone.now())
+        day_corrections.correct_record_dates(row=row, days=form.days, based_on=based_on, by=viewer, now=timezone.now())
 
     return Action(
         _("更正日期"),
         correct,
-        lambda *sent: DaysForm(*sent, days=days),
+        lambda *sent: DateCorrectionForm(*sent, days=days),
         offered=bool(days),
         note=_("改早、改晚都可以，原来记的和更正后的都保留。%(follows)s") % {"follows": source.note},
         success=_("日期已更正。"),

@@ -15,10 +15,10 @@ from django.http import QueryDict
 from django.utils.translation import gettext as _
 
 from mulin.core.fields import DayField
-from mulin.core.records.days import local_day
-from mulin.core.records.search import match_columns, matches_texts
+from mulin.core.records.days import to_local_date
+from mulin.core.records.search import build_column_search_filter, contains_all_search_words
 from mulin.core.workbench.action_pages import Text
-from mulin.core.workbench.columns import Rows, read_lookup
+from mulin.core.workbench.columns import Rows, resolve_attribute_path
 
 LONGEST_SEARCH = 120
 
@@ -47,8 +47,12 @@ class SearchFilter:
             return self.apply(rows, values[self.name])
         text = values[self.name]
         if isinstance(rows, QuerySet):
-            return rows.filter(match_columns(text, self.lookups))
-        return [row for row in rows if matches_texts(text, (str(read_lookup(row, one) or "") for one in self.lookups))]
+            return rows.filter(build_column_search_filter(text, self.lookups))
+        return [
+            row
+            for row in rows
+            if contains_all_search_words(text, (str(resolve_attribute_path(row, one) or "") for one in self.lookups))
+        ]
 
     def describe(self, values: dict[str, Any]) -> str:
         """Return the search text, or "" if there is none."""
@@ -88,14 +92,14 @@ class ChoiceFilter:
             return self.apply(rows, ticked)
         if isinstance(rows, QuerySet):
             return rows.filter(**{f"{lookup}__in": ticked})
-        return [row for row in rows if str(read_lookup(row, lookup)) in ticked]
+        return [row for row in rows if str(resolve_attribute_path(row, lookup)) in ticked]
 
     def describe(self, values: dict[str, Any]) -> str:
         """Return the labels of the selected choices, or "" if there are none."""
         return _("、").join(str(label) for value, label in self.choices if value in values[self.name])
 
 
-def match_any(match: Callable[[str], Q]) -> Callable[[Any, list[str]], Rows]:
+def build_any_choice_filter(match: Callable[[str], Q]) -> Callable[[Any, list[str]], Rows]:
     """Return an `apply` for a `ChoiceFilter` that keeps the rows which meet any selected condition."""
     return lambda rows, ticked: rows.filter(reduce(or_, map(match, ticked)))
 
@@ -123,8 +127,8 @@ class DateFilter:
         return [row for row in rows if (day := self._get_row_date(row)) and (first or day) <= day <= (last or day)]
 
     def _get_row_date(self, row: object) -> date | None:
-        value: date | None = read_lookup(row, self.lookup.removesuffix("__date"))
-        return local_day(value) if isinstance(value, datetime) else value
+        value: date | None = resolve_attribute_path(row, self.lookup.removesuffix("__date"))
+        return to_local_date(value) if isinstance(value, datetime) else value
 
     def describe(self, values: dict[str, Any]) -> str:
         """Return the date range in words, or "" if neither date is given."""

@@ -17,11 +17,19 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.exports import Disclosure
-from mulin.core.practices.state import get_switches
-from mulin.core.saving import saved
-from mulin.core.submit import status
-from mulin.core.workbench.action_pages import PARAMETER, Action, Link, Subject, Text, requested_action, serve_action
-from mulin.core.workbench.columns import Cell, Column, Rows, read_lookup, sort_rows
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.saving import build_spreadsheet_response
+from mulin.core.submit import get_form_status_code
+from mulin.core.workbench.action_pages import (
+    PARAMETER,
+    Action,
+    ActionSubject,
+    Link,
+    Text,
+    get_requested_action,
+    serve_action,
+)
+from mulin.core.workbench.columns import Cell, Column, Rows, resolve_attribute_path, sort_rows
 from mulin.core.workbench.filters import ChoiceFilter, Filter, FilterForm, SearchFilter
 
 EXPORT_TICKED = "ticked"  # the value of `save` that the bulk bar sends
@@ -29,7 +37,7 @@ NO_ROWS = gettext_lazy("暂无记录")
 
 
 @dataclass(frozen=True)
-class ListView:
+class ListTab:
     """A tab above a list: a query such as "?state=late", or the URL of a related list."""
 
     label: Text
@@ -76,7 +84,7 @@ class Listing:
     subtitle: Text = ""
     parent: Link | None = None
     filters: Sequence[Filter] = ()
-    views: Sequence[ListView] = ()
+    views: Sequence[ListTab] = ()
     key: str = ""
     tick_name: str = "id"
     bulk: Mapping[str, BulkAction] = field(default_factory=dict)
@@ -120,7 +128,7 @@ class ListRequest:
         name, key = self.listing.tick_name, self.listing.key
         ticked = (self.request.POST.getlist(name) or self.request.GET.getlist(name)) if key else []
         if not isinstance(rows, QuerySet):
-            return [row for row in rows if ticked and str(read_lookup(row, key)) in ticked]
+            return [row for row in rows if ticked and str(resolve_attribute_path(row, key)) in ticked]
         try:
             return rows.filter(**{f"{key}__in": ticked}) if ticked else rows.none()
         except (ValidationError, ValueError):
@@ -141,7 +149,7 @@ class ListRequest:
         listing, found = self.listing, list(rows)
         return [
             TableRow(
-                str(read_lookup(source, listing.key)) if listing.key else "",
+                str(resolve_attribute_path(source, listing.key)) if listing.key else "",
                 [(column, column.build_cell(row)) for column in self.columns],
                 bool(listing.urgent and listing.urgent(row)),
             )
@@ -157,7 +165,7 @@ class ListRequest:
 
     def is_link_shown(self, href: str) -> bool:
         """Return whether a link is shown, rather than hidden because its feature is switched off."""
-        return get_switches().should_show_link(href, self.request)
+        return get_feature_switches().should_show_link(href, self.request)
 
     def is_current_tab(self, href: str) -> bool:
         """Return whether a tab's URL shows the same rows as this request."""
@@ -166,7 +174,7 @@ class ListRequest:
         return parts.path in {"", self.request.path} and theirs == set(parse_qsl(mine))
 
     @property
-    def tabs(self) -> list[tuple[ListView, bool]]:
+    def tabs(self) -> list[tuple[ListTab, bool]]:
         """Return the list's tabs, each with whether it is the current one."""
         return [(view, self.is_current_tab(view.href)) for view in self.listing.views if self.is_link_shown(view.href)]
 
@@ -245,7 +253,11 @@ def serve_list(
     context: Mapping[str, Any] | None = None,
 ) -> HttpResponse:
     """Render a staff list, export it, or serve the action that the request names."""
-    asked, name, context = ListRequest(request, listing), requested_action(request, listing.default_post), context or {}
+    asked, name, context = (
+        ListRequest(request, listing),
+        get_requested_action(request, listing.default_post),
+        context or {},
+    )
     if name or request.method == "POST":
         return _serve_list_action(asked, name, context)
     if listing.export and "save" in request.GET and (response := _export_rows(asked, listing.export)):
@@ -261,7 +273,9 @@ def render_list(request: HttpRequest, listing: Listing, template: str, context: 
     shown = {"listing": listing, "asked": asked, "page": page, "table_rows": rows}
     shown["row_button_url"] = next((cell.post for row in rows for _column, cell in row.cells if cell.post), "")
     numbers = page.paginator.get_elided_page_range(page.number, on_each_side=1, on_ends=1)
-    return render(request, template, {**context, **shown, "page_numbers": list(numbers)}, status=status(request))
+    return render(
+        request, template, {**context, **shown, "page_numbers": list(numbers)}, status=get_form_status_code(request)
+    )
 
 
 def _serve_list_action(asked: ListRequest, name: str, context: Mapping[str, Any]) -> HttpResponse:
@@ -272,11 +286,11 @@ def _serve_list_action(asked: ListRequest, name: str, context: Mapping[str, Any]
             raise Http404
         ticked = list(asked.filter_selected_rows(listing.rows))
         if not ticked:
-            return ask_for_ticks(request, asked.listing.tick_name)
+            return redirect_for_empty_selection(request, asked.listing.tick_name)
         action = build(ticked)
     elif not action.offered and request.method != "POST":
         return redirect(asked.build_url())
-    subject = Subject(
+    subject = ActionSubject(
         title=listing.title,
         url=asked.build_url(),
         parent=listing.parent,
@@ -295,13 +309,15 @@ def _export_rows(asked: ListRequest, export: Export) -> HttpResponse | None:
     rows = asked.select_rows(asked.listing.rows if export.rows is None else export.rows)
     only_ticked = request.GET["save"] == EXPORT_TICKED
     if only_ticked and not (rows := asked.filter_selected_rows(rows)):
-        return ask_for_ticks(request, asked.listing.tick_name)
+        return redirect_for_empty_selection(request, asked.listing.tick_name)
     table = export.table or asked.build_table
     discloses = export.discloses(rows) if callable(export.discloses) else export.discloses
-    return saved(request, title, lambda: table(rows), discloses=discloses, form="xlsx" if only_ticked else "")
+    return build_spreadsheet_response(
+        request, title, lambda: table(rows), discloses=discloses, form="xlsx" if only_ticked else ""
+    )
 
 
-def ask_for_ticks(request: HttpRequest, tick_name: str) -> HttpResponse:
+def redirect_for_empty_selection(request: HttpRequest, tick_name: str) -> HttpResponse:
     """Redirect back to the list with a warning, because a bulk button was pressed with no rows selected."""
     messages.warning(request, _("请先勾选要处理的记录。勾选过的，可能已经不在这张表里了。"))
     return redirect(f"{request.path}?{_build_view_query(request, tick_name).urlencode()}".removesuffix("?"))

@@ -14,12 +14,12 @@ from mulin.core.fields import TokenForm
 LONGEST = 30_000
 
 
-def _tidy(text: str) -> str:
+def _strip_unstorable_characters(text: str) -> str:
     """Remove NULs and lone surrogates, which databases cannot store."""
     return re.sub("[\x00\ud800-\udfff]", "", text)
 
 
-def _digest(text: str) -> str:
+def _hash_pasted_text(text: str) -> str:
     return salted_hmac("previewed paste", " ".join(text.split()), algorithm="sha256").hexdigest()[:16]
 
 
@@ -32,7 +32,7 @@ class PasteField(forms.CharField):
 
     def to_python(self, value: Any) -> str:
         """Return the text without characters that the database cannot store."""
-        return _tidy(super().to_python(value) or "")
+        return _strip_unstorable_characters(super().to_python(value) or "")
 
 
 class PasteForm(TokenForm):
@@ -46,7 +46,7 @@ class PasteForm(TokenForm):
 
     def __init__(self, data: QueryDict | None = None, *args: Any, pasted: str = "", **kwargs: Any) -> None:
         super().__init__(data, *args, **kwargs)
-        text = _tidy(data.get("text", "")) if data else pasted
-        self.is_previewed = bool(data) and self.data.get("previewed") == _digest(text)
+        text = _strip_unstorable_characters(data.get("text", "")) if data else pasted
+        self.is_previewed = bool(data) and self.data.get("previewed") == _hash_pasted_text(text)
         self.pasted = text if self.is_previewed or not data else ""
-        self.initial.update(text=pasted, previewed=_digest(pasted) if pasted else "")
+        self.initial.update(text=pasted, previewed=_hash_pasted_text(pasted) if pasted else "")

@@ -14,13 +14,21 @@ from django.shortcuts import redirect, render
 from django.utils.translation import gettext as _
 
 from mulin.core.pages import Request
-from mulin.core.practices.state import get_switches
-from mulin.core.workbench.action_pages import PARAMETER, Action, Link, Subject, Text, requested_action, serve_action
-from mulin.core.workbench.day_pages import CORRECT_DAY, build_day_action
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.workbench.action_pages import (
+    PARAMETER,
+    Action,
+    ActionSubject,
+    Link,
+    Text,
+    get_requested_action,
+    serve_action,
+)
+from mulin.core.workbench.day_pages import CORRECT_DAY, build_date_correction_action
 
 
 @dataclass(frozen=True, kw_only=True)
-class Record(Subject):
+class Record(ActionSubject):
     """The definition of a staff detail page; `template` extends `workbench/record.html`."""
 
     template: str
@@ -58,7 +66,9 @@ class ActionMenu:
         return [link for links in self.groups.values() for link in links if link.frequent]
 
 
-def build_menu(url: str, actions: Mapping[str, Action], next_step: str | Link, links: Iterable[Link]) -> ActionMenu:
+def build_action_menu(
+    url: str, actions: Mapping[str, Action], next_step: str | Link, links: Iterable[Link]
+) -> ActionMenu:
     """Build a record's action menu, with the next step, if offered, as the primary button."""
     start = f"{url}{'&' if '?' in url else '?'}{PARAMETER}="
     offered = {
@@ -86,8 +96,8 @@ def serve_record(
 
     `actions` holds only what this viewer is permitted; any other name answers 404.
     """
-    actions, name = actions or {}, requested_action(request, record.default_post)
-    if record.dated and (correction := build_day_action(record.dated, cast("Request", request).viewer)):
+    actions, name = actions or {}, get_requested_action(request, record.default_post)
+    if record.dated and (correction := build_date_correction_action(record.dated, cast("Request", request).viewer)):
         actions = {**actions, CORRECT_DAY: correction}
     if name or request.method == "POST":
         if name not in actions:
@@ -110,9 +120,9 @@ def render_record(
     links: Iterable[Link] = (),
 ) -> HttpResponse:
     """Render a record's page without handling actions, for a POST that answers with the record."""
-    switches = get_switches()
+    switches = get_feature_switches()
     links = [link for link in links if switches.should_show_link(link.href, request)]
     if isinstance(next_step, Link) and not switches.should_show_link(next_step.href, request):
         next_step = ""
-    menu = build_menu(record.url, actions or {}, next_step, links)
+    menu = build_action_menu(record.url, actions or {}, next_step, links)
     return render(request, record.template, {**record.context(), "subject": record, "action_menu": menu})

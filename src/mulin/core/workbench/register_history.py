@@ -10,41 +10,44 @@ from mulin.core import costs
 from mulin.core.access import naming
 from mulin.core.records import entry_text, money
 from mulin.core.records.models import Thread
-from mulin.core.records.writing import DAY_CORRECTED, Line, read
+from mulin.core.records.writing import DAY_CORRECTED, EntryData, parse_entry_rows
 from mulin.core.workbench.action_pages import Text
 from mulin.core.workbench.record_pages import TimelineItem
 
 
-def _describe_money(line: Line) -> str:
+def _describe_money_sums(line: EntryData) -> str:
     """Describe a money entry's income and expenses separately; a reversal is shown without its sign."""
     sums = {
         word: abs(sum(one["fen"] for one in line.payload["lines"] if one["in"] == incoming))
         for word, incoming in ((_("收入"), True), (_("支出"), False))
     }
-    return " · ".join(f"{word} {costs.said(fen)}" for word, fen in sums.items() if fen)
+    return " · ".join(f"{word} {costs.format_amount(fen)}" for word, fen in sums.items() if fen)
 
 
 def build_register_timeline(
     thread: Thread,
     titles: Mapping[str, tuple[Text, str]],
     *,
-    describe: Callable[[Line], str] | None = None,
-    keep: Callable[[Line], bool] | None = None,
+    describe: Callable[[EntryData], str] | None = None,
+    keep: Callable[[EntryData], bool] | None = None,
     limit: int | None = None,
 ) -> list[TimelineItem]:
     """Return a timeline of a thread's newest `limit` entries that `keep` accepts, naming staff but no residents.
 
     `titles` gives the staff wording and the icon of an entry type; without one, the public register's is used.
     """
-    lines = [line for line in read(thread.entries.order_by("-seq")[:limit]) if keep is None or keep(line)]
-    names, items = naming.names(line.actor for line in lines), []
+    lines = [line for line in parse_entry_rows(thread.entries.order_by("-seq")[:limit]) if keep is None or keep(line)]
+    names, items = naming.get_public_actor_names(line.actor for line in lines), []
     for line in lines:
         if line.verb == money.VERB:
-            title, icon, text = money.tell(line)[0], "piggy-bank", _describe_money(line)
+            title, icon, text = money.describe_money_entry(line)[0], "piggy-bank", _describe_money_sums(line)
         elif line.verb == DAY_CORRECTED:
-            (title, text), icon = entry_text.tell(thread.kind, line), "calendar-days"
+            (title, text), icon = entry_text.describe_entry(thread.kind, line), "calendar-days"
         else:
             word, icon = titles.get(line.verb, ("", "check"))
-            title, text = str(word) or entry_text.tell(thread.kind, line)[0], describe(line) if describe else ""
+            title, text = (
+                str(word) or entry_text.describe_entry(thread.kind, line)[0],
+                describe(line) if describe else "",
+            )
         items.append(TimelineItem(line.at, title, names.get(line.actor, ""), text, icon=icon))
     return items

@@ -1,4 +1,4 @@
-"""The `endpoint` decorator, whose declaration both parses parameters and feeds the OpenAPI document."""
+"""The `api_endpoint` decorator, whose declaration both parses parameters and feeds the OpenAPI document."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ from django.utils.functional import Promise
 from django.utils.http import http_date, quote_etag
 from django.utils.translation import gettext as _
 
-from mulin.core.access.actions.keys import note_use
-from mulin.core.access.limits import address_of
-from mulin.core.access.queries import key_by_token
-from mulin.core.pages import page
+from mulin.core.access.actions.keys import record_api_key_use
+from mulin.core.access.limits import get_client_ip
+from mulin.core.access.queries import find_api_key_by_token
+from mulin.core.pages import declare_page_access
 from mulin.core.registry import Registry
 
-A_MINUTE = 300  # questions of one address to one server process
+REQUESTS_PER_MINUTE = 300  # questions of one address to one server process
 _WHOLE = re.compile(r"0|[1-9][0-9]{0,14}")
 _BEARER = re.compile(r"(?i:bearer) +([!-~]{1,200})")
 Schema = Mapping[str, Any]
@@ -52,14 +52,14 @@ class Parameter:
         return self.shape() if callable(self.shape) else self.shape
 
 
-class Answer(NamedTuple):
+class ApiResult(NamedTuple):
     """An endpoint's JSON value and, for a single resource, the time of its last change."""
 
     value: Any
     changed: datetime | None = None
 
 
-Work = Callable[[Mapping[str, Any], datetime], Answer]
+EndpointHandler = Callable[[Mapping[str, Any], datetime], ApiResult]
 
 
 @dataclass(frozen=True)
@@ -74,7 +74,7 @@ class Endpoint:
     summary: Text
     parameters: tuple[Parameter, ...]
     schema: Schema
-    work: Work
+    work: EndpointHandler
     scope: str = ""
     body: Schema | None = None
 
@@ -83,7 +83,7 @@ _endpoints: Registry[str, Endpoint] = Registry()
 LANG = Parameter("lang", "Language of the texts.", {"enum": [code for code, _name in settings.LANGUAGES]})
 
 
-def read(parameter: Parameter, text: str) -> Any:
+def parse_api_parameter(parameter: Parameter, text: str) -> Any:
     """Validate a parameter's text against its schema and return its value.
 
     Raises
@@ -108,7 +108,7 @@ def read(parameter: Parameter, text: str) -> Any:
     return text
 
 
-def _given(endpoint: Endpoint, request: HttpRequest, path: Mapping[str, str]) -> dict[str, Any]:
+def _parse_request_parameters(endpoint: Endpoint, request: HttpRequest, path: Mapping[str, str]) -> dict[str, Any]:
     found: dict[str, Any] = {}
     for parameter in endpoint.parameters:
         if parameter.where == "path":
@@ -118,7 +118,7 @@ def _given(endpoint: Endpoint, request: HttpRequest, path: Mapping[str, str]) ->
         if len(values) > 1:
             raise BadQuestion(_("%(name)s 只能写一次。") % {"name": parameter.name})
         if values:
-            found[parameter.name] = read(parameter, values[0])
+            found[parameter.name] = parse_api_parameter(parameter, values[0])
         elif "default" in parameter.schema:
             found[parameter.name] = parameter.schema["default"]
     if endpoint.body is not None:
@@ -129,22 +129,22 @@ def _given(endpoint: Endpoint, request: HttpRequest, path: Mapping[str, str]) ->
     return found
 
 
-def problem(status: int, sentence: str) -> JsonResponse:
+def build_error_response(status: int, sentence: str) -> JsonResponse:
     """Return a JSON error response with a status code and a message."""
     return JsonResponse({"error": sentence}, status=status, json_dumps_params={"ensure_ascii": False})
 
 
-def too_many(request: HttpRequest, now: datetime) -> bool:
+def is_over_rate_limit(request: HttpRequest, now: datetime) -> bool:
     """Count a request and return whether its IP address exceeded this minute's limit in this process."""
-    key = f"mulin.api.{address_of(request)}.{int(now.timestamp()) // 60}"
+    key = f"mulin.api.{get_client_ip(request)}.{int(now.timestamp()) // 60}"
     cache.add(key, 0, 60)
     try:
-        return cache.incr(key) > A_MINUTE
+        return cache.incr(key) > REQUESTS_PER_MINUTE
     except ValueError:  # the minute ended between the two lines
         return False
 
 
-def opened(response: HttpResponse) -> HttpResponse:
+def add_cors_headers(response: HttpResponse) -> HttpResponse:
     """Allow any origin to read an API response, which is public and independent of cookies."""
     response["Access-Control-Allow-Origin"] = "*"
     response["Access-Control-Expose-Headers"] = "ETag, Last-Modified, Retry-After"
@@ -152,13 +152,13 @@ def opened(response: HttpResponse) -> HttpResponse:
     return response
 
 
-def limited(request: HttpRequest, now: datetime) -> HttpResponse | None:
+def check_api_rate_limit(request: HttpRequest, now: datetime) -> HttpResponse | None:
     """Return a 429 response if the caller is over the rate limit, else None."""
-    if not too_many(request, now):
+    if not is_over_rate_limit(request, now):
         return None
-    response = problem(429, _("问得太快了，请过一分钟再来。"))
+    response = build_error_response(429, _("问得太快了，请过一分钟再来。"))
     response["Retry-After"] = "60"
-    return opened(response)
+    return add_cors_headers(response)
 
 
 def list_endpoints() -> list[Endpoint]:
@@ -166,7 +166,7 @@ def list_endpoints() -> list[Endpoint]:
     return list(_endpoints.values())
 
 
-def endpoint(
+def api_endpoint(
     path: str,
     *,
     name: str,
@@ -175,10 +175,10 @@ def endpoint(
     parameters: tuple[Parameter, ...] = (),
     scope: str = "",
     body: Schema | None = None,
-) -> Callable[[Work], Callable[..., HttpResponse]]:
+) -> Callable[[EndpointHandler], Callable[..., HttpResponse]]:
     """Return a decorator that declares an API endpoint and turns its handler into a view."""
 
-    def wrap(work: Work) -> Callable[..., HttpResponse]:
+    def wrap(work: EndpointHandler) -> Callable[..., HttpResponse]:
         declared = Endpoint(path, name, summary, (*parameters, LANG), schema, work, scope, body)
         _endpoints.add(name, declared)
 
@@ -188,38 +188,46 @@ def endpoint(
             language = request.GET.get("lang", settings.LANGUAGE_CODE)
             with translation.override(language if language in LANG.schema["enum"] else settings.LANGUAGE_CODE):
                 if scope:
-                    return limited(request, now) or _answer_to_key(declared, request, given, now)
-                return limited(request, now) or opened(_answer(declared, request, given, now))
+                    return check_api_rate_limit(request, now) or _serve_authenticated_endpoint(
+                        declared, request, given, now
+                    )
+                return check_api_rate_limit(request, now) or add_cors_headers(
+                    _serve_json_endpoint(declared, request, given, now)
+                )
 
-        return page(everybody=True, program=True, get=body is None, post=body is not None)(view)
+        return declare_page_access(everybody=True, program=True, get=body is None, post=body is not None)(view)
 
     return wrap
 
 
-def _answer_to_key(declared: Endpoint, request: HttpRequest, path: Mapping[str, str], now: datetime) -> HttpResponse:
+def _serve_authenticated_endpoint(
+    declared: Endpoint, request: HttpRequest, path: Mapping[str, str], now: datetime
+) -> HttpResponse:
     """Serve an endpoint that needs an API key; no cache and no other origin gets the response.
 
     The key comes in a header, never in the URL, which is logged.
     """
     sent = _BEARER.fullmatch(request.headers.get("Authorization", ""))
-    key = key_by_token(sent[1]) if sent else None
+    key = find_api_key_by_token(sent[1]) if sent else None
     if key is None or key.scope != declared.scope:
-        response: HttpResponse = problem(401, _("密钥不对，或者已经作废。"))
+        response: HttpResponse = build_error_response(401, _("密钥不对，或者已经作废。"))
         response["WWW-Authenticate"] = "Bearer"
     else:
-        note_use(key, address=address_of(request), now=now)
-        response = _answer(declared, request, path, now)
+        record_api_key_use(key, address=get_client_ip(request), now=now)
+        response = _serve_json_endpoint(declared, request, path, now)
     response["Cache-Control"] = "private, no-store"
     return response
 
 
-def _answer(declared: Endpoint, request: HttpRequest, path: Mapping[str, str], now: datetime) -> HttpResponse:
+def _serve_json_endpoint(
+    declared: Endpoint, request: HttpRequest, path: Mapping[str, str], now: datetime
+) -> HttpResponse:
     try:
-        answer = declared.work(_given(declared, request, path), now)
+        answer = declared.work(_parse_request_parameters(declared, request, path), now)
     except BadQuestion as bad:
-        return problem(400, str(bad))
+        return build_error_response(400, str(bad))
     except Http404:
-        return problem(404, _("没有这一件。"))
+        return build_error_response(404, _("没有这一件。"))
     body = json.dumps(answer.value, ensure_ascii=False).encode("utf-8", "replace")
     etag = quote_etag(hashlib.sha256(body).hexdigest()[:32])
     changed = int(answer.changed.timestamp()) if answer.changed else None

@@ -10,16 +10,16 @@ from django.utils import translation
 
 import mulin
 from mulin.apps.voice.views.open311 import described
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import street
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import find_subdistrict
 from mulin.portal.api import shapes
-from mulin.portal.api.declaring import A_MINUTE, Endpoint, Parameter, list_endpoints, opened
+from mulin.portal.api.declaring import REQUESTS_PER_MINUTE, Endpoint, Parameter, add_cors_headers, list_endpoints
 
 Schema = dict[str, Any]
 DISTRICT_KEY = {"type": "http", "scheme": "bearer", "description": "A key that the street has issued to its district."}
 
 
-def _parameter(parameter: Parameter) -> Schema:
+def _build_parameter_spec(parameter: Parameter) -> Schema:
     found: Schema = {
         "name": parameter.name,
         "in": parameter.where,
@@ -29,22 +29,22 @@ def _parameter(parameter: Parameter) -> Schema:
     return found | ({"required": True} if parameter.where == "path" else {})
 
 
-def _answer(about: str, schema: Any) -> Schema:
+def _build_response_spec(about: str, schema: Any) -> Schema:
     return {"description": about, "content": {"application/json": {"schema": schema}}}
 
 
-def _operation(endpoint: Endpoint) -> Schema:
+def _build_operation_spec(endpoint: Endpoint) -> Schema:
     responses: Schema = {
-        "200": _answer(str(endpoint.summary), endpoint.schema),
+        "200": _build_response_spec(str(endpoint.summary), endpoint.schema),
         "304": {"description": "Not changed since the ETag or the date that was sent."},
-        "400": _answer("A parameter is wrong.", shapes.PROBLEM),
-        "429": _answer(f"More than {A_MINUTE} questions in a minute.", shapes.PROBLEM),
+        "400": _build_response_spec("A parameter is wrong.", shapes.PROBLEM),
+        "429": _build_response_spec(f"More than {REQUESTS_PER_MINUTE} questions in a minute.", shapes.PROBLEM),
     }
     if {"number", "cursor"} & {parameter.name for parameter in endpoint.parameters}:
-        responses["404"] = _answer("There is none.", shapes.PROBLEM)
+        responses["404"] = _build_response_spec("There is none.", shapes.PROBLEM)
     more: Schema = {}
     if endpoint.scope:
-        responses["401"] = _answer("The key is missing, wrong or revoked.", shapes.PROBLEM)
+        responses["401"] = _build_response_spec("The key is missing, wrong or revoked.", shapes.PROBLEM)
         more["security"] = [{"districtKey": []}]
     if endpoint.body is not None:
         more["requestBody"] = {"required": True, "content": {"application/json": {"schema": endpoint.body}}}
@@ -53,14 +53,14 @@ def _operation(endpoint: Endpoint) -> Schema:
         "operationId": endpoint.name,
         "tags": ["District" if endpoint.scope else "Read"],
         "summary": str(endpoint.summary),
-        "parameters": [_parameter(parameter) for parameter in endpoint.parameters],
+        "parameters": [_build_parameter_spec(parameter) for parameter in endpoint.parameters],
         "responses": responses,
     }
 
 
-def document() -> Schema:
+def build_openapi_document() -> Schema:
     """Return the OpenAPI document of the whole API."""
-    paths: Schema = {one.path: {"post" if one.body else "get": _operation(one)} for one in list_endpoints()}
+    paths: Schema = {one.path: {"post" if one.body else "get": _build_operation_spec(one)} for one in list_endpoints()}
     paths["/api/v1/matters.csv"] = {
         "get": {
             "operationId": "matters_csv",
@@ -69,7 +69,7 @@ def document() -> Schema:
             "responses": {
                 "200": {"description": "CSV, UTF-8.", "content": {"text/csv": {"schema": {"type": "string"}}}},
                 "304": {"description": "Not changed since the ETag that was sent."},
-                "429": _answer("Too many questions in a minute.", shapes.PROBLEM),
+                "429": _build_response_spec("Too many questions in a minute.", shapes.PROBLEM),
             },
         }
     }
@@ -87,17 +87,17 @@ def document() -> Schema:
     }
 
 
-@page(everybody=True, program=True)
-def openapi(request: Request) -> HttpResponse:  # noqa: ARG001
+@declare_page_access(everybody=True, program=True)
+def serve_openapi_document(request: Request) -> HttpResponse:  # noqa: ARG001
     """Return the OpenAPI document as JSON, in English."""
     with translation.override("en"):  # as such documents are read
-        whole = document()
-    return opened(JsonResponse(whole, json_dumps_params={"ensure_ascii": False}))
+        whole = build_openapi_document()
+    return add_cors_headers(JsonResponse(whole, json_dumps_params={"ensure_ascii": False}))
 
 
-@page(everybody=True)
-def about(request: Request) -> HttpResponse:
+@declare_page_access(everybody=True)
+def show_api_overview(request: Request) -> HttpResponse:
     """Show the page that describes the public API endpoints."""
     public = [one for one in list_endpoints() if not one.scope]
-    context = {"endpoints": public, "a_minute": A_MINUTE, "street": street()}
+    context = {"endpoints": public, "a_minute": REQUESTS_PER_MINUTE, "street": find_subdistrict()}
     return render(request, "portal/api.html", context)

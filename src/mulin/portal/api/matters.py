@@ -20,37 +20,37 @@ from mulin.apps.voice.queries.facts import all_facts, facts, homes, moment, tabl
 from mulin.apps.voice.queries.matters import STATES, Filters, matters
 from mulin.apps.voice.queries.timeline import story
 from mulin.core import gate
-from mulin.core.csv_export import csv_lines
-from mulin.core.exports import NOBODY, as_download
-from mulin.core.gate import PASSER_BY
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
-from mulin.core.records.queries import head
+from mulin.core.csv_export import stream_csv
+from mulin.core.exports import NOBODY, mark_as_download
+from mulin.core.gate import ANONYMOUS
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
+from mulin.core.records.queries import get_register_head
 from mulin.portal.api import shapes
-from mulin.portal.api.declaring import Answer, Parameter, endpoint, limited, opened
-from mulin.portal.api.parameters import AFTER_NUMBER, LIMIT, NUMBER, PLACE, following
+from mulin.portal.api.declaring import ApiResult, Parameter, add_cors_headers, api_endpoint, check_api_rate_limit
+from mulin.portal.api.parameters import AFTER_NUMBER, LIMIT, NUMBER, PLACE, build_next_page_url
 
 PATH = "/api/v1/matters"
 CHUNK = 65536
 _building = Lock()  # requests that come together wait for one build
 
 
-def _public(given: Mapping[str, Any], now: datetime) -> QuerySet[Matter]:
+def _filter_public_matters(given: Mapping[str, Any], now: datetime) -> QuerySet[Matter]:
     filters = Filters(
         state=given.get("state", ""),
         place_path=given.get("place", ""),
         category=given.get("category", ""),
         words=given.get("q", ""),
     )
-    rows = gate.visible(matters(PASSER_BY, filters, now=now), PASSER_BY, "export")
+    rows = gate.filter_visible(matters(ANONYMOUS, filters, now=now), ANONYMOUS, "export")
     return rows.order_by("-opened_at", "-pk")
 
 
-@endpoint(
+@api_endpoint(
     PATH,
     name="matters",
     summary=gettext_lazy("事项，新的在前。"),
-    schema=shapes.paged(shapes.MATTER),
+    schema=shapes.build_page_schema(shapes.MATTER),
     parameters=(
         Parameter("state", "How it stands.", {"enum": list(STATES)}),
         Parameter("category", "What it is about.", lambda: {"enum": list(categories.known())}),
@@ -64,9 +64,9 @@ def _public(given: Mapping[str, Any], now: datetime) -> QuerySet[Matter]:
         AFTER_NUMBER,
     ),
 )
-def matter_list(given: Mapping[str, Any], now: datetime) -> Answer:
+def list_matters_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return one page of public matters; the cursor is the register number of the last one returned."""
-    rows, limit = _public(given, now), given["limit"]
+    rows, limit = _filter_public_matters(given, now), given["limit"]
     if "cursor" in given:
         last = Matter.objects.filter(thread__number=given["cursor"]).values("opened_at", "pk").first()
         if last is None:
@@ -75,21 +75,21 @@ def matter_list(given: Mapping[str, Any], now: datetime) -> Answer:
     # One row more than the limit shows whether there is a next page.
     found = list(rows[: limit + 1])
     near = homes()
-    more = following(PATH, given, found[limit - 1].thread.number) if len(found) > limit else None
-    return Answer({"items": [facts(row, near) for row in found[:limit]], "next": more})
+    more = build_next_page_url(PATH, given, found[limit - 1].thread.number) if len(found) > limit else None
+    return ApiResult({"items": [facts(row, near) for row in found[:limit]], "next": more})
 
 
-@endpoint(
+@api_endpoint(
     PATH + "/{number}",
     name="matter",
     summary=gettext_lazy("一件事：谁答应了什么，一步步怎么办的。"),
     schema=shapes.WHOLE_MATTER,
     parameters=(NUMBER,),
 )
-def matter(given: Mapping[str, Any], now: datetime) -> Answer:  # noqa: ARG001
+def get_matter_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return a matter's public data, commitments and timeline; a merged one names its successor."""
     rows = Matter.objects.select_related("thread", "holder")
-    row = gate.get(rows, PASSER_BY, "export", thread__number=given["number"])
+    row = gate.get_visible_or_404(rows, ANONYMOUS, "export", thread__number=given["number"])
     promises = Commitment.objects.filter(matter=row).select_related("owner").order_by("round", "promised_at", "pk")
     value = {
         **facts(row, homes()),
@@ -113,30 +113,30 @@ def matter(given: Mapping[str, Any], now: datetime) -> Answer:  # noqa: ARG001
         ],
         "merged_into": row.merged_into or None,
     }
-    return Answer(value, row.thread.changed_at)
+    return ApiResult(value, row.thread.changed_at)
 
 
 @lru_cache(maxsize=2)
-def _table(_etag: str) -> tuple[bytes, ...]:
+def _build_matters_csv(_etag: str) -> tuple[bytes, ...]:
     """Return the CSV of all matters in chunks, cached in memory so that no withdrawn text stays on disk."""
-    whole = b"".join(csv_lines(table(all_facts(_public({}, timezone.now())))))
+    whole = b"".join(stream_csv(table(all_facts(_filter_public_matters({}, timezone.now())))))
     return tuple(whole[at : at + CHUNK] for at in range(0, len(whole), CHUNK))
 
 
-@page(everybody=True, program=True)
-def matter_table(request: Request) -> HttpResponse:
+@declare_page_access(everybody=True, program=True)
+def download_matters_csv(request: Request) -> HttpResponse:
     """Return every public matter as an open-data CSV file."""
     now = timezone.now()
-    refused = limited(request, now)
+    refused = check_api_rate_limit(request, now)
     if refused is not None:
         return refused
-    etag = f'W/"{head()[:32]}-{local_day(now)}-{get_language()}"'  # the day: a place can be renamed without an entry
+    etag = f'W/"{get_register_head()[:32]}-{to_local_date(now)}-{get_language()}"'  # the day: a place can be renamed without an entry
     if unchanged := get_conditional_response(request, etag=etag):
         unchanged["ETag"] = etag
-        return opened(unchanged)
+        return add_cors_headers(unchanged)
     with _building:
-        chunks = _table(etag)
+        chunks = _build_matters_csv(etag)
     response = StreamingHttpResponse(chunks, content_type="text/csv; charset=utf-8", headers={"ETag": etag})
     response["Content-Length"] = sum(map(len, chunks))
-    as_download(response, f"matters-{local_day(now)}.csv", discloses=NOBODY)
-    return opened(cast("HttpResponse", response))
+    mark_as_download(response, f"matters-{to_local_date(now)}.csv", discloses=NOBODY)
+    return add_cors_headers(cast("HttpResponse", response))

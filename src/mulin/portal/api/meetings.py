@@ -12,19 +12,19 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.deliberation.queries.meeting import Topic, Vote, record, shown
 from mulin.apps.voice.queries.facts import homes, moment
 from mulin.core import gate
-from mulin.core.gate import PASSER_BY
+from mulin.core.gate import ANONYMOUS
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Place
-from mulin.core.places.queries import community_path
+from mulin.core.places.queries import get_community_path
 from mulin.portal.api import shapes
-from mulin.portal.api.declaring import Answer, Parameter, endpoint
-from mulin.portal.api.parameters import AFTER_NUMBER, LIMIT, NUMBER, PLACE, following
+from mulin.portal.api.declaring import ApiResult, Parameter, api_endpoint
+from mulin.portal.api.parameters import AFTER_NUMBER, LIMIT, NUMBER, PLACE, build_next_page_url
 
 PATH = "/api/v1/meetings"
 
 
-def _facts(row: Meeting, near: dict[str, Place]) -> dict[str, Any]:
-    home = community_path(row.place_path)
+def _serialize_meeting(row: Meeting, near: dict[str, Place]) -> dict[str, Any]:
+    home = get_community_path(row.place_path)
     place = near.get(home)
     return {
         "number": row.thread.number,
@@ -42,11 +42,11 @@ def _facts(row: Meeting, near: dict[str, Place]) -> dict[str, Any]:
     }
 
 
-@endpoint(
+@api_endpoint(
     PATH,
     name="meetings",
     summary=gettext_lazy("会议，后召集的在前。"),
-    schema=shapes.paged(shapes.MEETING),
+    schema=shapes.build_page_schema(shapes.MEETING),
     parameters=(
         Parameter("state", "How it stands.", {"enum": [str(value) for value in Meeting.State.values]}),
         PLACE,
@@ -54,11 +54,11 @@ def _facts(row: Meeting, near: dict[str, Place]) -> dict[str, Any]:
         AFTER_NUMBER,
     ),
 )
-def meeting_list(given: Mapping[str, Any], now: datetime) -> Answer:  # noqa: ARG001
+def list_meetings_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return one page of meetings; the cursor is the register number of the last one returned."""
     limit = given["limit"]
     rows = Meeting.objects.filter(place_path__startswith=given.get("place", ""))
-    rows = gate.visible(rows, PASSER_BY, "export").select_related("thread", "convenor").order_by("-pk")
+    rows = gate.filter_visible(rows, ANONYMOUS, "export").select_related("thread", "convenor").order_by("-pk")
     if "state" in given:
         rows = rows.filter(state=given["state"])
     if "cursor" in given:
@@ -68,27 +68,27 @@ def meeting_list(given: Mapping[str, Any], now: datetime) -> Answer:  # noqa: AR
         rows = rows.filter(pk__lt=last)
     found = list(rows[: limit + 1])
     near = homes()
-    more = following(PATH, given, found[limit - 1].thread.number) if len(found) > limit else None
-    return Answer({"items": [_facts(row, near) for row in found[:limit]], "next": more})
+    more = build_next_page_url(PATH, given, found[limit - 1].thread.number) if len(found) > limit else None
+    return ApiResult({"items": [_serialize_meeting(row, near) for row in found[:limit]], "next": more})
 
 
-@endpoint(
+@api_endpoint(
     PATH + "/{number}",
     name="meeting",
     summary=gettext_lazy("一次会议：议题、到了多少人、纪要。"),
     schema=shapes.WHOLE_MEETING,
     parameters=(NUMBER,),
 )
-def meeting(given: Mapping[str, Any], now: datetime) -> Answer:
+def get_meeting_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return a meeting's public data: agenda, votes, attendance counts and invitees."""
     rows = Meeting.objects.select_related("thread", "convenor", "place")
-    row = gate.get(rows, PASSER_BY, "export", thread__number=given["number"])
-    there = shown(record(row), PASSER_BY, now=now)
+    row = gate.get_visible_or_404(rows, ANONYMOUS, "export", thread__number=given["number"])
+    there = shown(record(row), ANONYMOUS, now=now)
     value = {
-        **_facts(row, homes()),
+        **_serialize_meeting(row, homes()),
         "notice": row.notice,
         "summary": row.summary,
-        "agenda": [_item(topic) for topic in there.topics],
+        "agenda": [_serialize_agenda_item(topic) for topic in there.topics],
         "present": {
             "total": there.total,
             "by_capacity": [{"capacity": name, "count": count} for name, count in there.present],
@@ -98,17 +98,17 @@ def meeting(given: Mapping[str, Any], now: datetime) -> Answer:
         ],
     }
     resolved = [one.thread.changed_at for topic in there.topics for one in topic.resolutions]
-    return Answer(value, max([row.thread.changed_at, *resolved]))
+    return ApiResult(value, max([row.thread.changed_at, *resolved]))
 
 
-def _item(topic: Topic) -> dict[str, Any]:
+def _serialize_agenda_item(topic: Topic) -> dict[str, Any]:
     return {
         "order": topic.order,
         "title": topic.item.title,
         "about": topic.item.about or None,
         "disposition": topic.item.disposition,
         "postponed": topic.item.postponed,
-        "votes": [_vote(one) for one in topic.votes if not one.amends],
+        "votes": [_serialize_vote(one) for one in topic.votes if not one.amends],
         "duties": [
             {
                 "resolution": one.duty.resolution.thread.number,
@@ -125,7 +125,7 @@ def _item(topic: Topic) -> dict[str, Any]:
     }
 
 
-def _vote(vote: Vote) -> dict[str, Any]:
+def _serialize_vote(vote: Vote) -> dict[str, Any]:
     counted = vote.counted
     return {
         "text": vote.text,

@@ -11,9 +11,9 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.voice.queries.rates import Narrow, least_on, table, three
 from mulin.apps.voice.queries.rates import Three as Rates
 from mulin.apps.voice.rules.rates import Rate, months
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.portal.api import shapes
-from mulin.portal.api.declaring import Answer, Parameter, endpoint
+from mulin.portal.api.declaring import ApiResult, Parameter, api_endpoint
 from mulin.portal.api.parameters import PLACE
 
 MONTHS = Parameter(
@@ -23,32 +23,32 @@ MONTHS = Parameter(
 )
 
 
-def _rate(rate: Rate) -> dict[str, Any]:
+def _serialize_rate(rate: Rate) -> dict[str, Any]:
     share = {"percent": rate.percent, "low": rate.interval[0], "high": rate.interval[1]} if rate.enough else None
     return {"n": rate.n, "silent": rate.silent, "share": share}
 
 
-def _rates(found: Rates) -> dict[str, Any]:
-    return {name: _rate(rate) for name, rate in found._asdict().items()}
+def _serialize_rates(found: Rates) -> dict[str, Any]:
+    return {name: _serialize_rate(rate) for name, rate in found._asdict().items()}
 
 
-@endpoint(
+@api_endpoint(
     "/api/v1/rates",
     name="rates",
     summary=gettext_lazy("响应率、解决率、满意率：全街道的和各社区的。"),
     schema=shapes.RATES,
     parameters=(MONTHS, PLACE),
 )
-def rates(given: Mapping[str, Any], now: datetime) -> Answer:
+def get_rates_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the response, resolution and satisfaction rates, overall and by community."""
-    today = local_day(now)
+    today = to_local_date(now)
     span = tuple(months(int(f"{today:%Y%m}"), given["months"]))
     narrow, least = Narrow(span, place=given.get("place", "")), least_on(today)
     by_place = table("community", narrow, now=now, least=least)
     value = {
         "months": [f"{month // 100}-{month % 100:02}" for month in span],
         "least": least,
-        **_rates(three(narrow, now=now, least=least)),
-        "places": [{"place": path, **_rates(found)} for path, found in sorted(by_place.items())],
+        **_serialize_rates(three(narrow, now=now, least=least)),
+        "places": [{"place": path, **_serialize_rates(found)} for path, found in sorted(by_place.items())],
     }
-    return Answer(value)
+    return ApiResult(value)

@@ -9,13 +9,13 @@ from typing import Any
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.queries.facts import moment
-from mulin.core.access.naming import names
-from mulin.core.records.entry_text import resident, tell
-from mulin.core.records.queries import entries
-from mulin.core.records.writing import read
+from mulin.core.access.naming import get_public_actor_names
+from mulin.core.records.entry_text import describe_entry, get_resident_label
+from mulin.core.records.queries import list_register_entries
+from mulin.core.records.writing import parse_entry_rows
 from mulin.portal.api import shapes
-from mulin.portal.api.declaring import Answer, Parameter, endpoint
-from mulin.portal.api.parameters import LIMIT, following
+from mulin.portal.api.declaring import ApiResult, Parameter, api_endpoint
+from mulin.portal.api.parameters import LIMIT, build_next_page_url
 
 PATH = "/api/v1/register"
 BEFORE = Parameter(
@@ -25,21 +25,21 @@ BEFORE = Parameter(
 )
 
 
-@endpoint(
+@api_endpoint(
     PATH,
     name="register",
     summary=gettext_lazy("台账，新的在前：谁做了什么，没有谁说了什么。"),
-    schema=shapes.paged(shapes.LINE),
+    schema=shapes.build_page_schema(shapes.LINE),
     parameters=(LIMIT, BEFORE),
 )
-def register(given: Mapping[str, Any], now: datetime) -> Answer:  # noqa: ARG001
+def list_register_entries_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return one page of register entries, newest first; their sequence numbers have no gaps."""
-    rows, limit = entries(), given["limit"]
+    rows, limit = list_register_entries(), given["limit"]
     if "cursor" in given:
         rows = rows.filter(seq__lt=given["cursor"])
     found = list(rows[:limit])
-    lines = read(found)
-    told = names({line.actor for line in lines})
+    lines = parse_entry_rows(found)
+    told = get_public_actor_names({line.actor for line in lines})
     items = [
         {
             "seq": row.seq,
@@ -47,12 +47,12 @@ def register(given: Mapping[str, Any], now: datetime) -> Answer:  # noqa: ARG001
             "number": row.thread.number,
             "kind": row.thread.kind,
             "verb": row.verb,
-            "who": told.get(line.actor) or resident(line),
-            "what": tell(row.thread.kind, line)[0],
+            "who": told.get(line.actor) or get_resident_label(line),
+            "what": describe_entry(row.thread.kind, line)[0],
             "previous": row.previous,
             "hash": row.hash,
         }
         for row, line in zip(found, lines, strict=True)
     ]
-    more = following(PATH, given, found[-1].seq) if found and found[-1].seq > 1 else None
-    return Answer({"items": items, "next": more})
+    more = build_next_page_url(PATH, given, found[-1].seq) if found and found[-1].seq > 1 else None
+    return ApiResult({"items": items, "next": more})

@@ -7,29 +7,29 @@ from typing import Any
 Schema = dict[str, Any]
 
 TEXT: Schema = {"type": "string"}
-MAYBE: Schema = {"type": ["string", "null"]}
+NULLABLE_TEXT: Schema = {"type": ["string", "null"]}
 COUNT: Schema = {"type": "integer", "minimum": 0}
 MOMENT: Schema = {"type": "string", "format": "date-time"}
 MAYBE_MOMENT: Schema = {"type": ["string", "null"], "format": "date-time"}
 DEGREES: Schema = {"type": ["number", "null"]}
 
 
-def listed(item: Schema) -> Schema:
+def build_array_schema(item: Schema) -> Schema:
     """Return the JSON schema of an array of the given items."""
     return {"type": "array", "items": item}
 
 
-def shape(**fields: Schema) -> Schema:
+def build_object_schema(**fields: Schema) -> Schema:
     """Return the JSON schema of an object with exactly these fields."""
     return {"type": "object", "properties": fields, "required": list(fields), "additionalProperties": False}
 
 
-def paged(item: Schema) -> Schema:
+def build_page_schema(item: Schema) -> Schema:
     """Return the JSON schema of one page of a list, with the URL of the next page."""
-    return shape(items=listed(item), next=MAYBE)
+    return build_object_schema(items=build_array_schema(item), next=NULLABLE_TEXT)
 
 
-PROBLEM = shape(error=TEXT)
+PROBLEM = build_object_schema(error=TEXT)
 MATTER_FIELDS: dict[str, Schema] = {
     "number": TEXT,
     "title": TEXT,
@@ -55,8 +55,8 @@ MATTER_FIELDS: dict[str, Schema] = {
     "judged_solved": COUNT,
     "speakers": COUNT,
 }
-MATTER = shape(**MATTER_FIELDS)
-PROMISE = shape(
+MATTER = build_object_schema(**MATTER_FIELDS)
+PROMISE = build_object_schema(
     owner=TEXT,
     owner_en=TEXT,
     what=TEXT,
@@ -67,10 +67,14 @@ PROMISE = shape(
     delivered_at=MAYBE_MOMENT,
     dropped_at=MAYBE_MOMENT,
 )
-STEP = shape(seq=COUNT, at=MOMENT, verb=TEXT, who=TEXT, what=TEXT, text=TEXT)
-WHOLE_MATTER = shape(**MATTER_FIELDS, promises=listed(PROMISE), timeline=listed(STEP), merged_into=MAYBE)
-PLACE = shape(path=TEXT, kind=TEXT, name=TEXT, name_en=TEXT, phone=TEXT, lat=DEGREES, lon=DEGREES)
-LINE = shape(seq=COUNT, at=MOMENT, number=TEXT, kind=TEXT, verb=TEXT, who=TEXT, what=TEXT, previous=TEXT, hash=TEXT)
+STEP = build_object_schema(seq=COUNT, at=MOMENT, verb=TEXT, who=TEXT, what=TEXT, text=TEXT)
+WHOLE_MATTER = build_object_schema(
+    **MATTER_FIELDS, promises=build_array_schema(PROMISE), timeline=build_array_schema(STEP), merged_into=NULLABLE_TEXT
+)
+PLACE = build_object_schema(path=TEXT, kind=TEXT, name=TEXT, name_en=TEXT, phone=TEXT, lat=DEGREES, lon=DEGREES)
+LINE = build_object_schema(
+    seq=COUNT, at=MOMENT, number=TEXT, kind=TEXT, verb=TEXT, who=TEXT, what=TEXT, previous=TEXT, hash=TEXT
+)
 MEETING_FIELDS: dict[str, Schema] = {
     "number": TEXT,
     "kind": TEXT,
@@ -84,45 +88,57 @@ MEETING_FIELDS: dict[str, Schema] = {
     "state": {
         "enum": ["wanted", "noticed", "open", "inquorate", "held", "minutes", "confirmed", "cancelled"],
     },
-    "convenor": MAYBE,
-    "convenor_en": MAYBE,
+    "convenor": NULLABLE_TEXT,
+    "convenor_en": NULLABLE_TEXT,
 }
-MEETING = shape(**MEETING_FIELDS)
+MEETING = build_object_schema(**MEETING_FIELDS)
 YES_NO: Schema = {"type": "boolean"}
-VOTE = shape(
+VOTE = build_object_schema(
     text=TEXT,
     passed=YES_NO,
     entitled=COUNT,
     present=COUNT,
     conflicted=COUNT,
     needed=COUNT,
-    channels=listed(shape(channel=TEXT, yes=COUNT, no=COUNT, abstain=COUNT, invalid=COUNT)),
+    channels=build_array_schema(build_object_schema(channel=TEXT, yes=COUNT, no=COUNT, abstain=COUNT, invalid=COUNT)),
 )
-DUTY = shape(
+DUTY = build_object_schema(
     resolution=TEXT,
     what=TEXT,
     owner=TEXT,
     owner_en=TEXT,
     due_on={"type": "string", "format": "date"},
     budget_fen=COUNT,
-    matter=MAYBE,
+    matter=NULLABLE_TEXT,
     done_at=MAYBE_MOMENT,
 )
-AGENDA = shape(
+AGENDA = build_object_schema(
     order=COUNT,
     title=TEXT,
-    about=MAYBE,
+    about=NULLABLE_TEXT,
     disposition=TEXT,
     postponed=YES_NO,
-    votes=listed(VOTE),
-    duties=listed(DUTY),
+    votes=build_array_schema(VOTE),
+    duties=build_array_schema(DUTY),
 )
-INVITED = shape(name=TEXT, asked=YES_NO, came=YES_NO, answer=TEXT)
-PRESENT = shape(total=COUNT, by_capacity=listed(shape(capacity=TEXT, count=COUNT)))
-WHOLE_MEETING = shape(
-    **MEETING_FIELDS, notice=TEXT, summary=TEXT, agenda=listed(AGENDA), present=PRESENT, power=listed(INVITED)
+INVITED = build_object_schema(name=TEXT, asked=YES_NO, came=YES_NO, answer=TEXT)
+PRESENT = build_object_schema(
+    total=COUNT, by_capacity=build_array_schema(build_object_schema(capacity=TEXT, count=COUNT))
 )
-_SHARE = {"anyOf": [shape(percent=COUNT, low=COUNT, high=COUNT), {"type": "null"}]}
-RATE = shape(n=COUNT, silent=COUNT, share=_SHARE)
+WHOLE_MEETING = build_object_schema(
+    **MEETING_FIELDS,
+    notice=TEXT,
+    summary=TEXT,
+    agenda=build_array_schema(AGENDA),
+    present=PRESENT,
+    power=build_array_schema(INVITED),
+)
+_SHARE = {"anyOf": [build_object_schema(percent=COUNT, low=COUNT, high=COUNT), {"type": "null"}]}
+RATE = build_object_schema(n=COUNT, silent=COUNT, share=_SHARE)
 _THREE = {"answered": RATE, "solved": RATE, "satisfied": RATE}
-RATES = shape(months=listed(TEXT), least=COUNT, **_THREE, places=listed(shape(place=TEXT, **_THREE)))
+RATES = build_object_schema(
+    months=build_array_schema(TEXT),
+    least=COUNT,
+    **_THREE,
+    places=build_array_schema(build_object_schema(place=TEXT, **_THREE)),
+)

@@ -8,14 +8,14 @@ from mulin.portal.api import document, matters, meetings, places, rates, registe
 
 app_name = "api"
 urlpatterns = [
-    path("", document.about, name="about"),
-    path("openapi.json", document.openapi, name="openapi"),
-    path("v1/matters", matters.matter_list, name="matters"),
-    path("v1/matters.csv", matters.matter_table, name="matters_csv"),
-    path("v1/matters/<str:number>", matters.matter, name="matter"),
-    path("v1/rates", rates.rates, name="rates"),
-    path("v1/places", places.places, name="places"),
-    path("v1/register", register.register, name="register"),
-    path("v1/meetings", meetings.meeting_list, name="meetings"),
-    path("v1/meetings/<str:number>", meetings.meeting, name="meeting"),
+    path("", document.show_api_overview, name="about"),
+    path("openapi.json", document.serve_openapi_document, name="openapi"),
+    path("v1/matters", matters.list_matters_json, name="matters"),
+    path("v1/matters.csv", matters.download_matters_csv, name="matters_csv"),
+    path("v1/matters/<str:number>", matters.get_matter_json, name="matter"),
+    path("v1/rates", rates.get_rates_json, name="rates"),
+    path("v1/places", places.list_places_json, name="places"),
+    path("v1/register", register.list_register_entries_json, name="register"),
+    path("v1/meetings", meetings.list_meetings_json, name="meetings"),
+    path("v1/meetings/<str:number>", meetings.get_meeting_json, name="meeting"),
 ]

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from django.utils.translation import gettext as _
 
 from mulin.core import menu
-from mulin.core.language import in_english
+from mulin.core.language import is_english_active
 from mulin.core.pages import Request
-from mulin.core.practices.state import get_switches
+from mulin.core.practices.state import get_feature_switches
 from mulin.portal.first_steps import public, staff
 from mulin.portal.first_steps.step import FirstStep
 
@@ -17,7 +17,7 @@ BY_PAGE = {page: step for step in (*public.STEPS, *staff.STEPS) for page in step
 
 
 @dataclass(frozen=True)
-class Offer:
+class FirstStepHint:
     """An empty page's first step; `others` says who takes it if the viewer may not."""
 
     step: FirstStep
@@ -27,18 +27,18 @@ class Offer:
 def _is_filtered(request: Request) -> bool:
     """Return whether the URL has a query string other than that of its menu entry."""
     asked = request.resolver_match.view_name if request.resolver_match else "", f"?{request.GET.urlencode()}"
-    return bool(request.GET) and all((entry.url_name, entry.query) != asked for entry in menu.entries())
+    return bool(request.GET) and all((entry.url_name, entry.query) != asked for entry in menu.list_menu_entries())
 
 
-def take_offer(request: Request) -> Offer | None:
+def take_first_step_hint(request: Request) -> FirstStepHint | None:
     """Return an empty page's hint, once per request; a search or filter without results gets none."""
     step = BY_PAGE.get(request.resolver_match.view_name) if request.resolver_match else None
     if step is None or _is_filtered(request) or vars(request).get("first_step_shown"):
         return None
-    if not get_switches().should_show_link(step.url, request):
+    if not get_feature_switches().should_show_link(step.url, request):
         return None
     vars(request)["first_step_shown"] = True
     if step.is_open_to(request.viewer):
-        return Offer(step, "")
-    roles = (", " if in_english() else "、").join(step.list_roles())
-    return Offer(step, _("第一步由%(roles)s来做。") % {"roles": roles})
+        return FirstStepHint(step, "")
+    roles = (", " if is_english_active() else "、").join(step.list_roles())
+    return FirstStepHint(step, _("第一步由%(roles)s来做。") % {"roles": roles})

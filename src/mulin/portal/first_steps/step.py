@@ -9,7 +9,7 @@ from django.utils.functional import Promise
 
 from mulin.core.access.capabilities import ROLES
 from mulin.core.gate import Viewer
-from mulin.core.pages import opens
+from mulin.core.pages import may_open_url
 
 
 @dataclass(frozen=True)
@@ -33,7 +33,7 @@ class FirstStep:
 
     def is_open_to(self, viewer: Viewer) -> bool:
         """Return whether the viewer has the permissions for the suggested action."""
-        return opens(self.url, viewer) and all(map(viewer.can_somewhere, self.verbs))
+        return may_open_url(self.url, viewer) and all(map(viewer.can_somewhere, self.verbs))
 
     def list_roles(self) -> list[str]:
         """List the names of the roles that may take the suggested action."""

@@ -20,7 +20,7 @@ from mulin.core.people.facts.households import build_household_key
 from mulin.core.people.models import SENSITIVE, Person
 from mulin.core.places.grids import NO_GRID, GridMap
 from mulin.core.places.models import Grid
-from mulin.core.places.queries import community_path, prefixes
+from mulin.core.places.queries import get_community_path, list_path_prefixes
 from mulin.core.workbench import Cell
 from mulin.core.workbench.action_pages import Text
 
@@ -28,7 +28,7 @@ Area = tuple[str, str]  # a community's path, and the uuid of one of its grids o
 
 
 @dataclass(frozen=True)
-class Question:
+class CountColumn:
     """A column of resident counts, with its filter conditions and the permission needed to see it."""
 
     label: Text
@@ -36,22 +36,22 @@ class Question:
     conditions: tuple[Condition, ...] = ()
 
 
-PEOPLE = Question(gettext_lazy("人数"), "people.read")
-QUESTIONS = (
+PEOPLE = CountColumn(gettext_lazy("人数"), "people.read")
+COUNT_COLUMNS = (
     PEOPLE,
-    Question(gettext_lazy("60 岁及以上"), "people.read", (Condition.between("age", 60, None),)),
-    Question(gettext_lazy("80 岁及以上"), "people.read", (Condition.between("age", 80, None),)),
-    Question(gettext_lazy("独居"), SENSITIVE, (Condition("mark", ("alone",)),)),
-    Question(gettext_lazy("低保"), SENSITIVE, (Condition("mark", ("dibao",)),)),
+    CountColumn(gettext_lazy("60 岁及以上"), "people.read", (Condition.between("age", 60, None),)),
+    CountColumn(gettext_lazy("80 岁及以上"), "people.read", (Condition.between("age", 80, None),)),
+    CountColumn(gettext_lazy("独居"), SENSITIVE, (Condition("mark", ("alone",)),)),
+    CountColumn(gettext_lazy("低保"), SENSITIVE, (Condition("mark", ("dibao",)),)),
 )
 
 
-def get_area(path: str, grid: Grid | None) -> Area:
+def get_grid_area(path: str, grid: Grid | None) -> Area:
     """Return the key for a grid's counts, or for the part of a community that lies in no grid."""
-    return community_path(path), str(grid.uuid) if grid else NO_GRID
+    return get_community_path(path), str(grid.uuid) if grid else NO_GRID
 
 
-def select_area(area: Area) -> Selection:
+def build_area_selection(area: Area) -> Selection:
     """Return the selection of a grid area's residents."""
     home, grid = area
     within = (Condition("community", (home,)),) if grid == NO_GRID else ()
@@ -63,26 +63,26 @@ class GridCounts:
 
     def __init__(self, viewer: Viewer, now: datetime, among: QuerySet[Person]) -> None:
         self.viewer, self.now, self.among, self.map = viewer, now, among, GridMap()
-        self._counted: dict[Question, tuple[Counter[Area], Counter[Area]]] = {}
+        self._counted: dict[CountColumn, tuple[Counter[Area], Counter[Area]]] = {}
 
     @property
-    def questions(self) -> list[Question]:
+    def questions(self) -> list[CountColumn]:
         """List the count columns that the viewer may see."""
-        return [one for one in QUESTIONS if self.viewer.can_somewhere(one.verb)]
+        return [one for one in COUNT_COLUMNS if self.viewer.can_somewhere(one.verb)]
 
     def _get_area_of_path(self, path: str) -> Area:
-        return get_area(path, self.map.find_grid(path))
+        return get_grid_area(path, self.map.find_grid(path))
 
     @cached_property
     def _grids_below(self) -> dict[str, set[Area]]:
         """Map each place to the grids inside it, in any of which a resident registered only there may live."""
         found = defaultdict(set)
         for path, grid in self.map.by_path.items():
-            for above in prefixes(path)[:-1]:
-                found[above].add(get_area(path, grid))
+            for above in list_path_prefixes(path)[:-1]:
+                found[above].add(get_grid_area(path, grid))
         return found
 
-    def _count_residents_by_area(self, question: Question) -> tuple[Counter[Area], Counter[Area]]:
+    def _count_residents_by_area(self, question: CountColumn) -> tuple[Counter[Area], Counter[Area]]:
         result = Selection(question.conditions).run(self.viewer, self.now, among=self.among)
         met, uncounted = Counter[Area](), Counter[Area]()
         for rows, counter in ((result.people, met), (result.uncounted, uncounted)):
@@ -92,7 +92,7 @@ class GridCounts:
                     uncounted[area] += number
         return met, uncounted
 
-    def build_cell(self, question: Question, area: Area) -> Cell:
+    def build_cell(self, question: CountColumn, area: Area) -> Cell:
         """Return a grid's count as a link, with a note of how many residents could not be counted."""
         if not self.viewer.can(question.verb, area[0]):
             return Cell()
@@ -100,7 +100,7 @@ class GridCounts:
             self._counted[question] = self._count_residents_by_area(question)
         met, uncounted = (counter[area] for counter in self._counted[question])
         note = _("另 %(n)s 人不详") % {"n": uncounted} if uncounted else ""
-        return Cell(met, href=select_area(area).with_conditions(*question.conditions).url, note=note)
+        return Cell(met, href=build_area_selection(area).with_conditions(*question.conditions).url, note=note)
 
     @cached_property
     def _households(self) -> Counter[Area]:
@@ -112,7 +112,7 @@ class GridCounts:
 
     def build_household_cell(self, area: Area) -> Cell:
         """Return a grid's number of households, linking to their members sorted by address."""
-        return Cell(self._households[area], href=f"{select_area(area).url}&sort=place_path")
+        return Cell(self._households[area], href=f"{build_area_selection(area).url}&sort=place_path")
 
     @cached_property
     def _matters(self) -> Counter[Area]:

@@ -12,13 +12,13 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.access.actions.grids import LONGEST_NAME, compute_grid_version
-from mulin.core.access.grid_workers import list_candidates
+from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.fields import PhoneField, TokenForm
-from mulin.core.places.grids import GridMap, name_grid
+from mulin.core.places.grids import GridMap, get_grid_title
 from mulin.core.places.models import Grid, Kind, Place
-from mulin.core.places.normal import as_walked
-from mulin.core.places.queries import by_address
-from mulin.core.places.table import Doors
+from mulin.core.places.normal import build_natural_sort_key
+from mulin.core.places.queries import find_place_by_address
+from mulin.core.places.table import HomeAddressFormatter
 
 _BETWEEN_DOORS = re.compile(r"[\n,，、;；]+")
 
@@ -58,10 +58,12 @@ class GridForm(TokenForm):
         super().__init__(*args)
         self.community = community
         rows = Place.objects.filter(path__below=community.path).exclude(kind=Kind.DOOR).exclude(pk=community.pk)
-        places = sorted(rows.select_related("parent").defer("shape"), key=lambda place: as_walked(place.path))
+        places = sorted(
+            rows.select_related("parent").defer("shape"), key=lambda place: build_natural_sort_key(place.path)
+        )
         self.offered = {str(place.uuid): place for place in places}
         self.linked_doors: dict[str, Place] = {}
-        workers, known = list_candidates([community.path], today)[community.path], GridMap()
+        workers, known = list_grid_worker_candidates([community.path], today)[community.path], GridMap()
         cast("forms.ChoiceField", self.fields["worker"]).choices = [("", _("暂不指定")), *workers.items()]
         cast("forms.ChoiceField", self.fields["places"]).choices = [
             (uuid, self._label_place(place, known.by_path.get(place.path), grid))
@@ -75,7 +77,7 @@ class GridForm(TokenForm):
         if place.kind != Kind.BUILDING:
             label = gettext("%(place)s（全部）") % {"place": label}
         if named_by and named_by != grid:
-            return gettext("%(place)s，现属%(grid)s") % {"place": label, "grid": name_grid(named_by)}
+            return gettext("%(place)s，现属%(grid)s") % {"place": label, "grid": get_grid_title(named_by)}
         return label
 
     def _suggest_name(self) -> str:
@@ -83,8 +85,10 @@ class GridForm(TokenForm):
         return next(f"第{n}网格" for n in range(1, len(taken) + 2) if str(n) not in taken)
 
     def _build_initial_values(self, grid: Grid) -> dict[str, Any]:
-        places = sorted(Place.objects.filter(grid_link__grid=grid), key=lambda place: as_walked(place.path))
-        doors = Doors()
+        places = sorted(
+            Place.objects.filter(grid_link__grid=grid), key=lambda place: build_natural_sort_key(place.path)
+        )
+        doors = HomeAddressFormatter()
         written = [(doors.format_address(place), place) for place in places if place.kind == Kind.DOOR]
         self.linked_doors = dict(written)
         return {
@@ -99,7 +103,10 @@ class GridForm(TokenForm):
     def clean_doors(self) -> list[Place]:
         """Resolve each typed flat number to a registered place."""
         texts = dict.fromkeys(filter(None, map(str.strip, _BETWEEN_DOORS.split(self.cleaned_data["doors"]))))
-        found = {text: self.linked_doors.get(text) or by_address(self.community.path, text[:120]) for text in texts}
+        found = {
+            text: self.linked_doors.get(text) or find_place_by_address(self.community.path, text[:120])
+            for text in texts
+        }
         if missing := [text[:40] for text, place in found.items() if place is None]:
             said = gettext("找不到这些门牌：%(doors)s。请核对；几个小区有同样楼号的，前面写上小区。")
             raise forms.ValidationError(said % {"doors": gettext("、").join(missing[:10])})

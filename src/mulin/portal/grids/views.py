@@ -16,19 +16,20 @@ from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.core import gate
 from mulin.core.access.actions import grids as actions
-from mulin.core.access.grid_workers import MANAGE, name_workers
+from mulin.core.access.grid_workers import MANAGE, get_grid_worker_names
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.cells import get_home_url
-from mulin.core.people.queries import living
-from mulin.core.places.grids import NO_GRID, list_grids, name_grid, select_places
+from mulin.core.people.queries import list_current_residents
+from mulin.core.places.grids import NO_GRID, get_grid_title, list_grids, select_places_with_grid
 from mulin.core.places.models import Grid, Kind
-from mulin.core.places.normal import as_walked
-from mulin.core.places.queries import communities_for, community_title, find_duty_phone
-from mulin.core.records.days import local_day
+from mulin.core.places.normal import build_natural_sort_key
+from mulin.core.places.queries import get_community_title, get_duty_phone, list_permitted_communities
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Cell,
     ChoiceFilter,
     Column,
@@ -36,13 +37,12 @@ from mulin.core.workbench import (
     Link,
     Listing,
     Record,
-    Subject,
     serve_action,
     serve_list,
     serve_record,
 )
 from mulin.core.workbench.action_pages import Text
-from mulin.portal.grids.counts import Area, GridCounts, get_area, select_area
+from mulin.portal.grids.counts import Area, GridCounts, build_area_selection, get_grid_area
 from mulin.portal.grids.forms import CommunityForm, GridForm
 
 READ = "people.read"
@@ -60,10 +60,10 @@ class GridRow:
     @property
     def area(self) -> Area:
         """Return the key under which the row's counts are stored."""
-        return get_area(self.home, self.grid)
+        return get_grid_area(self.home, self.grid)
 
 
-def _list_counts(counts: GridCounts, viewer: Viewer) -> list[tuple[Text, Callable[[Area], Cell]]]:
+def _list_count_builders(counts: GridCounts, viewer: Viewer) -> list[tuple[Text, Callable[[Area], Cell]]]:
     found: list[tuple[Text, Callable[[Area], Cell]]] = [(gettext_lazy("户数"), counts.build_household_cell)]
     found += [(one.label, partial(counts.build_cell, one)) for one in counts.questions]
     return (
@@ -81,7 +81,7 @@ def _build_worker_cell(grid: Grid | None, workers: dict[int, str]) -> Cell:
     return Cell(_("已不在岗，待另定"), style="late") if grid.worker else Cell(_("未指定"), style="soft")
 
 
-@page(verb=READ)
+@declare_page_access(verb=READ)
 def list_grid_counts(request: Request) -> HttpResponse:
     """List the grids with their counts, and for each community a row for what lies in no grid."""
     viewer, now = request.viewer, timezone.now()
@@ -91,14 +91,17 @@ def list_grid_counts(request: Request) -> HttpResponse:
     within = Q(pk__in=[])
     for home in set(homes) & (set(request.GET.getlist("community")) - {""} or set(homes)):
         within |= Q(place_path__below=home)
-    counts, workers = GridCounts(viewer, now, living().filter(within)), name_workers(grids, local_day(now))
+    counts, workers = (
+        GridCounts(viewer, now, list_current_residents().filter(within)),
+        get_grid_worker_names(grids, to_local_date(now)),
+    )
 
     def build_name(row: GridRow) -> Cell:
         if row.grid is None:
-            return Cell(_("未划入网格"), href=select_area((row.home, NO_GRID)).url, style="soft")
-        return Cell(name_grid(row.grid), href=reverse("grid", args=[row.grid.uuid]))
+            return Cell(_("未划入网格"), href=build_area_selection((row.home, NO_GRID)).url, style="soft")
+        return Cell(get_grid_title(row.grid), href=reverse("grid", args=[row.grid.uuid]))
 
-    choices = [(home, community_title(home)) for home in homes]
+    choices = [(home, get_community_title(home)) for home in homes]
     listing = Listing(
         title=TITLE,
         subtitle=_("“不详”是缺出生日期或门牌、算不进去的人") if grids else "",
@@ -106,9 +109,9 @@ def list_grid_counts(request: Request) -> HttpResponse:
         filters=[ChoiceFilter("community", _("社区"), choices, "home")] if len(homes) > 1 else [],
         columns=[
             Column(gettext_lazy("网格"), build_name),
-            Column(gettext_lazy("社区"), lambda row: community_title(row.home), shown=len(homes) > 1),
+            Column(gettext_lazy("社区"), lambda row: get_community_title(row.home), shown=len(homes) > 1),
             Column(gettext_lazy("网格员"), lambda row: _build_worker_cell(row.grid, workers)),
-            *(_build_count_column(label, build) for label, build in _list_counts(counts, viewer)),
+            *(_build_count_column(label, build) for label, build in _list_count_builders(counts, viewer)),
         ],
         primary=Link(_("新增网格"), reverse("grid-new"), "plus") if viewer.can_somewhere(MANAGE) else "",
         export=Export(NOBODY),
@@ -118,11 +121,11 @@ def list_grid_counts(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@page(verb=MANAGE, post=True)
-def add_grid(request: Request) -> HttpResponse:
+@declare_page_access(verb=MANAGE, post=True)
+def create_grid(request: Request) -> HttpResponse:
     """Show and handle the form that creates a grid; a viewer with several communities picks one first."""
     viewer, now = request.viewer, timezone.now()
-    subject, communities = Subject(title=TITLE, url=reverse("grids")), communities_for(viewer, MANAGE)
+    subject, communities = ActionSubject(title=TITLE, url=reverse("grids")), list_permitted_communities(viewer, MANAGE)
     asked = request.GET.get("community", "")
     found = [one for one in communities if asked in {"", one.path}]
     if asked and not found:
@@ -139,17 +142,19 @@ def add_grid(request: Request) -> HttpResponse:
 
     def run(form: GridForm) -> str:
         key = form.cleaned_data["key"]
-        grid = actions.add_grid(community=found[0], key=key, by=viewer, now=now, **form.read_values())
+        grid = actions.create_grid(community=found[0], key=key, by=viewer, now=now, **form.read_values())
         return reverse("grid", args=[grid.uuid])
 
-    build_form = partial(GridForm, community=found[0], today=local_day(now))
+    build_form = partial(GridForm, community=found[0], today=to_local_date(now))
     return serve_action(request, subject, Action(_("新增网格"), run, build_form, note=NOTE, button=_("保存")))
 
 
-def _list_places(grid: Grid) -> list[tuple[str, str]]:
+def _list_grid_places(grid: Grid) -> list[tuple[str, str]]:
     """Return a grid's buildings and individually assigned flats, each with its URL."""
-    rows = select_places().filter(Q(kind=Kind.BUILDING) | Q(kind=Kind.DOOR, grid_link__grid=grid), in_grid=grid.pk)
-    places = sorted(rows.select_related("parent").defer("shape"), key=lambda place: as_walked(place.path))
+    rows = select_places_with_grid().filter(
+        Q(kind=Kind.BUILDING) | Q(kind=Kind.DOOR, grid_link__grid=grid), in_grid=grid.pk
+    )
+    places = sorted(rows.select_related("parent").defer("shape"), key=lambda place: build_natural_sort_key(place.path))
     apart = len({place.parent_id for place in places if place.kind == Kind.BUILDING}) > 1
     return [
         (f"{one.parent} {one.title}" if apart and one.kind == Kind.BUILDING else one.title, get_home_url(one))
@@ -157,47 +162,47 @@ def _list_places(grid: Grid) -> list[tuple[str, str]]:
     ]
 
 
-@page(verb=READ, post=True)
+@declare_page_access(verb=READ, post=True)
 def show_grid(request: Request, uuid: UUID) -> HttpResponse:
     """Show a grid with its counts and places, and handle editing or deleting it."""
     viewer, now = request.viewer, timezone.now()
-    grid = gate.get(
+    grid = gate.get_visible_or_404(
         Grid.objects.filter(viewer.build_scope_filter(READ)).select_related("community"), viewer, "read", uuid=uuid
     )
-    area = get_area(grid.place_path, grid)
+    area = get_grid_area(grid.place_path, grid)
 
     def build_context() -> dict[str, object]:
-        counts = GridCounts(viewer, now, living().filter(place_path__below=grid.place_path))
-        cells = [(label, build(area)) for label, build in _list_counts(counts, viewer)]
+        counts = GridCounts(viewer, now, list_current_residents().filter(place_path__below=grid.place_path))
+        cells = [(label, build(area)) for label, build in _list_count_builders(counts, viewer)]
         return {
             "grid": grid,
-            "worker": _build_worker_cell(grid, name_workers([grid], local_day(now))),
-            "grid_phone": grid.phone or find_duty_phone(grid.community),
+            "worker": _build_worker_cell(grid, get_grid_worker_names([grid], to_local_date(now))),
+            "grid_phone": grid.phone or get_duty_phone(grid.community),
             "counts": [(label, cell) for label, cell in cells if cell.href],
-            "places": _list_places(grid),
+            "places": _list_grid_places(grid),
         }
 
     def edit(form: GridForm) -> None:
-        actions.edit_grid(grid=grid, based_on=form.cleaned_data["based_on"], by=viewer, now=now, **form.read_values())
+        actions.update_grid(grid=grid, based_on=form.cleaned_data["based_on"], by=viewer, now=now, **form.read_values())
 
     def remove(_form: object) -> str:
-        actions.remove_grid(grid=grid, by=viewer)
+        actions.delete_grid(grid=grid, by=viewer)
         return reverse("grids")
 
-    build_form = partial(GridForm, community=grid.community, today=local_day(now), grid=grid)
+    build_form = partial(GridForm, community=grid.community, today=to_local_date(now), grid=grid)
     removal = _("楼栋和居民都不变，只是不再属于这个网格。按它筛选的视图要重新保存。不能撤回。")
     changes = {
         "edit": Action(_("编辑网格"), edit, build_form, note=NOTE, button=_("保存"), icon="pencil-line"),
         "remove": Action(_("删除网格"), remove, note=removal, success=_("已删除。"), icon="trash-2"),
     }
     record = Record(
-        title=name_grid(grid),
+        title=get_grid_title(grid),
         url=request.path,
         parent=Link(TITLE, reverse("grids")),
         template="grids/grid.html",
         context=build_context,
     )
-    residents = Link(_("住户名单"), select_area(area).url, "users-round")
+    residents = Link(_("住户名单"), build_area_selection(area).url, "users-round")
     links = [Link(_("本网格待办"), reverse("tasks", query={"grid": grid.uuid}), "layout-list")]
-    may_change = gate.may(viewer, MANAGE, grid)
+    may_change = gate.has_permission(viewer, MANAGE, grid)
     return serve_record(request, record, changes if may_change else {}, next_step=residents, links=links)

@@ -16,40 +16,42 @@ from django.utils.translation import pgettext
 
 from mulin.apps.care.models import Pair
 from mulin.apps.sharing.models import Loan
-from mulin.core.access.capabilities import VERBS
+from mulin.core.access.capabilities import PERMISSIONS
 from mulin.core.gate import Grant, Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
-from mulin.core.places.queries import places_for
-from mulin.core.practices.actions import VERB, list_affected, switch_practice
-from mulin.core.practices.registry import Practice, find_owner, find_practice, list_practices
-from mulin.core.practices.state import get_switches
+from mulin.core.places.queries import list_permitted_places
+from mulin.core.practices.actions import VERB, list_affected_features, switch_feature
+from mulin.core.practices.registry import Practice, find_feature, find_owning_feature, list_switchable_features
+from mulin.core.practices.state import get_feature_switches
 from mulin.core.records import owed
-from mulin.core.workbench import Action, Subject, serve_action
-from mulin.core.workbench.action_pages import requested_action
+from mulin.core.workbench import Action, ActionSubject, serve_action
+from mulin.core.workbench.action_pages import get_requested_action
 
 
-def _count_running(practices: list[Practice], place: Place, by: Viewer, now: datetime) -> dict[str, Any]:
+def _count_work_in_progress(practices: list[Practice], place: Place, by: Viewer, now: datetime) -> dict[str, Any]:
     """Count the open tasks of anybody by type, the active pairs and the loans of the given features."""
     # A stand-in with every permission at the place sees everybody's tasks; only counts are shown.
-    anybody = Viewer(ref=by.ref, grants=tuple(Grant(verb, place.path) for verb in VERBS))
-    counts = Counter(task.kind.name for task in owed.waiting(anybody, now=now))
-    kinds = [kind for kind in owed.kinds() if counts[kind.name] and find_owner(kind.name) in practices]
+    anybody = Viewer(ref=by.ref, grants=tuple(Grant(verb, place.path) for verb in PERMISSIONS))
+    counts = Counter(task.kind.name for task in owed.list_open_tasks(anybody, now=now))
+    kinds = [
+        kind for kind in owed.list_task_types() if counts[kind.name] and find_owning_feature(kind.name) in practices
+    ]
     loans = Loan.objects.filter(station__place_path__startswith=place.path, state="out")
     pairs = Pair.objects.filter(person__place_path__startswith=place.path, state=Pair.State.ACTIVE)
     return {
         "pairs": pairs.count() if any(one.code == "care" for one in practices) else 0,
-        "tasks": [(kind.title, counts[kind.name], owed.is_lasting(kind)) for kind in kinds],
+        "tasks": [(kind.title, counts[kind.name], owed.is_always_listed_task(kind)) for kind in kinds],
         "loans": loans.count() if any(one.code == "sharing" for one in practices) else 0,
     }
 
 
-def _serve_switch(request: Request, place: Place, url: str, name: str) -> HttpResponse:
-    practice, on, now = find_practice(request.GET.get("practice", "")), name == "on", timezone.now()
+def _serve_switch_form(request: Request, place: Place, url: str, name: str) -> HttpResponse:
+    practice, on, now = find_feature(request.GET.get("practice", "")), name == "on", timezone.now()
     if practice is None or practice.always or name not in {"on", "off"}:
         raise Http404
-    affected = list_affected(practice, on=on)
-    switch = partial(switch_practice, code=practice.code, place=place, on=on, by=request.viewer, now=now)
+    affected = list_affected_features(practice, on=on)
+    switch = partial(switch_feature, code=practice.code, place=place, on=on, by=request.viewer, now=now)
     action = Action(
         (_("启用“%(name)s”") if on else _("停用“%(name)s”")) % {"name": practice.title},
         lambda _form: switch(),
@@ -58,30 +60,30 @@ def _serve_switch(request: Request, place: Place, url: str, name: str) -> HttpRe
     )
 
     def build_context() -> dict[str, Any]:
-        running = {} if on else _count_running(affected, place, request.viewer, now)
+        running = {} if on else _count_work_in_progress(affected, place, request.viewer, now)
         return {"practice": practice, "others": affected[1:], "on": on, "place": place, **running}
 
     return serve_action(
         request,
-        Subject(title=pgettext("menu", "功能开关"), url=url, number=place.title, context=build_context),
+        ActionSubject(title=pgettext("menu", "功能开关"), url=url, number=place.title, context=build_context),
         action,
         name,
     )
 
 
-@page(verb=VERB, post=True)
-def show_practices(request: Request) -> HttpResponse:
+@declare_page_access(verb=VERB, post=True)
+def show_feature_switches(request: Request) -> HttpResponse:
     """Show every switchable feature with its purpose, prerequisites and where it is on."""
-    places = list(places_for(request.viewer, VERB))
+    places = list(list_permitted_places(request.viewer, VERB))
     place = next((one for one in places if request.GET.get("place", "") in {"", one.code}), None)
     if place is None:
         raise Http404
     url = reverse("practices", query={"place": place.code})
-    if (name := requested_action(request)) or request.method == "POST":
-        return _serve_switch(request, place, url, name)
-    switches, below = get_switches(), [one for one in places if one.parent_id == place.pk]
+    if (name := get_requested_action(request)) or request.method == "POST":
+        return _serve_switch_form(request, place, url, name)
+    switches, below = get_feature_switches(), [one for one in places if one.parent_id == place.pk]
     rows = []
-    for practice in list_practices():
+    for practice in list_switchable_features():
         on = switches.is_on(practice.code, place.path)
         rows.append((practice, on, [one.title for one in below if switches.is_on(practice.code, one.path) != on]))
     return render(request, "portal/practices.html", {"places": places, "place": place, "rows": rows, "url": url})

@@ -11,11 +11,11 @@ from django.db.models import Case, Expression, Q, QuerySet, When
 from django.utils.functional import Promise
 
 from mulin.core.gate import Viewer
-from mulin.core.language import title
-from mulin.core.places.queries import community_title
-from mulin.core.practices.state import get_switches
-from mulin.core.records.days import local_day
-from mulin.core.retelling import retold
+from mulin.core.language import choose_localized_name
+from mulin.core.places.queries import get_community_title
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.records.days import to_local_date
+from mulin.core.retelling import translate_stored_text
 from mulin.portal.templatetags.mulin import day
 
 CELLS = ("key", "path", "day", "phone", "label", "label_en", "head", "head_en", "text_en", "text", "own")
@@ -23,7 +23,7 @@ Cells = dict[str, Any]
 
 
 @dataclass(frozen=True)
-class Source:
+class SearchSource:
     """One searchable kind of row, with the columns (named in `CELLS`) that describe each result.
 
     Sources with the same `code` share a section. `labels` gives the words for the codes in the column
@@ -44,7 +44,7 @@ class Source:
 
 
 @dataclass(frozen=True)
-class Found:
+class SearchResult:
     """One search result in the visitor's language."""
 
     url: str
@@ -54,7 +54,7 @@ class Found:
     phone: str
 
 
-def _read_rows(source: Source, rows: QuerySet[Any], *, most: int, home: str) -> list[Cells]:
+def _fetch_result_rows(source: SearchSource, rows: QuerySet[Any], *, most: int, home: str) -> list[Cells]:
     order = list[str | Expression](source.order)
     if source.near and home:
         order.insert(0, Case(When(Q((f"{source.columns['path']}__startswith", home)), then=0), default=1))
@@ -63,25 +63,30 @@ def _read_rows(source: Source, rows: QuerySet[Any], *, most: int, home: str) -> 
     return [dict(zip(source.columns, row, strict=True)) for row in rows.values_list(*source.columns.values())[:most]]
 
 
-def _build_result(source: Source, cells: Cells) -> Found:
+def _build_result(source: SearchSource, cells: Cells) -> SearchResult:
     row: Cells = {name: cells.get(name) or "" for name in CELLS}
-    label = source.labels.get(row["label"]) or title(row["label"], row["label_en"])
-    when = local_day(row["day"]) if isinstance(row["day"], datetime) else row["day"]
-    beside = (label, row["path"] and community_title(row["path"]), when and day(when))
-    head, text = title(row["head"], row["head_en"]), source.read(title(row["text"], row["text_en"]))
+    label = source.labels.get(row["label"]) or choose_localized_name(row["label"], row["label_en"])
+    when = to_local_date(row["day"]) if isinstance(row["day"], datetime) else row["day"]
+    beside = (label, row["path"] and get_community_title(row["path"]), when and day(when))
+    head, text = (
+        choose_localized_name(row["head"], row["head_en"]),
+        source.read(choose_localized_name(row["text"], row["text_en"])),
+    )
     bits = tuple(str(bit) for bit in beside if bit)
-    return Found(source.url(row), retold(head) or str(source.title), text, bits, row["phone"])
+    return SearchResult(source.url(row), translate_stored_text(head) or str(source.title), text, bits, row["phone"])
 
 
-def find(sources: Sequence[Source], viewer: Viewer, words: str, *, most: int, home: str = "") -> dict[str, list[Found]]:
+def search_all_sources(
+    sources: Sequence[SearchSource], viewer: Viewer, words: str, *, most: int, home: str = ""
+) -> dict[str, list[SearchResult]]:
     """Return the first `most` search results of each source, keyed by section code."""
-    found: dict[str, list[Found]] = {}
-    switches = get_switches()
+    found: dict[str, list[SearchResult]] = {}
+    switches = get_feature_switches()
     for source in sources:
         if (not source.verb or viewer.can_somewhere(source.verb)) and switches.is_enabled_for(
             f"search.{source.code}", viewer
         ):
-            for cells in _read_rows(source, source.find(viewer, words), most=most, home=home):
+            for cells in _fetch_result_rows(source, source.find(viewer, words), most=most, home=home):
                 result = _build_result(source, cells)
                 if switches.is_url_enabled(result.url, viewer, cells.get("path") or ""):
                     found.setdefault(source.code, []).append(result)

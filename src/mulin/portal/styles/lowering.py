@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
 
-from mulin.portal.styles.syntax import call, compact, rules, split
+from mulin.portal.styles.syntax import collapse_css_whitespace, find_css_function, parse_css_rules, split_css_top_level
 
 Declarations = list[tuple[str, str]]
 
@@ -35,55 +35,60 @@ class _Scope:
     flex: dict[str, bool] = field(default_factory=dict)
 
 
-def lower(css: str) -> str:
+def transpile_css(css: str) -> str:
     """Rewrite CSS without layers, `:is()` and logical properties, adding fallbacks for the rest."""
-    return _block(compact(css), _Scope())
+    return _transpile_block(collapse_css_whitespace(css), _Scope())
 
 
-def _block(css: str, scope: _Scope) -> str:
+def _transpile_block(css: str, scope: _Scope) -> str:
     out = []
-    for prelude, body in rules(css):
+    for prelude, body in parse_css_rules(css):
         keyword, _, condition = prelude.partition(" ")
         if keyword == "@layer":
-            out.append(_block(body or "", replace(scope, weight=WEIGHTS.get(condition, UNLAYERED))))
+            out.append(_transpile_block(body or "", replace(scope, weight=WEIGHTS.get(condition, UNLAYERED))))
         elif body is None:
             out.append(f"{prelude};\n")
         elif keyword in {"@media", "@supports", "@container"}:
-            out.append(_within(prelude, _block(body, scope)))
+            out.append(_wrap_in_braces(prelude, _transpile_block(body, scope)))
             if keyword == "@container":
-                out.append(_within(NO_CONTAINERS, _by_screen(condition, body, scope)))
+                out.append(_wrap_in_braces(NO_CONTAINERS, _convert_to_media_queries(condition, body, scope)))
         elif keyword.startswith("@"):
-            out.append(_within(prelude, body))
+            out.append(_wrap_in_braces(prelude, body))
         else:
-            selectors = [plain for one in split(prelude, ",") for plain in _without_is(one)]
-            pairs = (one.partition(":") for one in split(body, ";"))
-            declarations = [old for name, _, value in pairs for old in _older(name.strip(), value.strip())]
-            out += [_rule(selectors, declarations, scope), *_fallbacks(selectors, declarations, scope)]
+            selectors = [plain for one in split_css_top_level(prelude, ",") for plain in _expand_is_selector(one)]
+            pairs = (one.partition(":") for one in split_css_top_level(body, ";"))
+            declarations = [
+                old for name, _, value in pairs for old in _to_legacy_declarations(name.strip(), value.strip())
+            ]
+            out += [
+                _format_css_rule(selectors, declarations, scope),
+                *_build_fallback_rules(selectors, declarations, scope),
+            ]
     return "".join(out)
 
 
-def _within(prelude: str, body: str) -> str:
+def _wrap_in_braces(prelude: str, body: str) -> str:
     return f"{prelude}{{{body}}}\n" if body else ""
 
 
-def _by_screen(condition: str, css: str, scope: _Scope) -> str:
+def _convert_to_media_queries(condition: str, css: str, scope: _Scope) -> str:
     """Turn container-width rules into screen-width rules, since on a phone a card fills the screen."""
     out = []
     for size, rem in REM.items():
         parts = re.split(r"([\d.]+)r?em", condition)
         parts[1::2] = [f"{round(float(width) * rem) + MARGINS}px" for width in parts[1::2]]
-        out.append(_within(f"@media {''.join(parts)}", _block(css, replace(scope, size=size))))
+        out.append(_wrap_in_braces(f"@media {''.join(parts)}", _transpile_block(css, replace(scope, size=size))))
     return "".join(out)
 
 
-def _without_is(selector: str) -> list[str]:
-    if NEWER_SELECTOR.search(selector) or not (found := call(selector, ":is")):
+def _expand_is_selector(selector: str) -> list[str]:
+    if NEWER_SELECTOR.search(selector) or not (found := find_css_function(selector, ":is")):
         return [selector]
     before, choices, after = found
-    return [plain for choice in choices for plain in _without_is(before + choice + after)]
+    return [plain for choice in choices for plain in _expand_is_selector(before + choice + after)]
 
 
-def _rule(selectors: Iterable[str], declarations: Declarations, scope: _Scope) -> str:
+def _format_css_rule(selectors: Iterable[str], declarations: Declarations, scope: _Scope) -> str:
     """Format a CSS rule, separating newer selectors: one unknown selector makes a browser drop the list."""
     groups: dict[tuple[str, ...], list[str]] = {}
     for selector in selectors:
@@ -94,20 +99,23 @@ def _rule(selectors: Iterable[str], declarations: Declarations, scope: _Scope) -
         weighted = element + ":not(#_)" * scope.weight + colons + pseudo
         groups.setdefault(tuple(NEWER_SELECTOR.findall(selector)), []).append(weighted)
     body = ";".join(f"{name}:{value}" for name, value in declarations)
-    return "".join(_within(",".join(group), body) for group in groups.values())
+    return "".join(_wrap_in_braces(",".join(group), body) for group in groups.values())
 
 
-def _older(name: str, value: str) -> Declarations:
+def _to_legacy_declarations(name: str, value: str) -> Declarations:
     """Return a CSS declaration in the spelling that older browsers understand."""
     if value.endswith("!important"):
-        return [(old, f"{plain} !important") for old, plain in _older(name, value.removesuffix("!important").strip())]
+        return [
+            (old, f"{plain} !important")
+            for old, plain in _to_legacy_declarations(name, value.removesuffix("!important").strip())
+        ]
     if logical := LOGICAL.fullmatch(name):
         box, axis, end = logical.groups()
-        values = [value] if box == "border" else split(value, " ")
+        values = [value] if box == "border" else split_css_top_level(value, " ")
         first, last = (f"{box}-{side}".removeprefix("inset-") for side in SIDES[axis])
         return [(last if end == "end" else first, value)] if end else [(first, values[0]), (last, values[-1])]
     if name == "inset":
-        values = split(value, " ")
+        values = split_css_top_level(value, " ")
         around = [*values, values[1]] if len(values) == 3 else values * 4
         return list(zip(("top", "right", "bottom", "left"), around, strict=False))
     if name in {"align-items", "align-self", "align-content", "justify-content"} and value in {"start", "end"}:
@@ -115,44 +123,50 @@ def _older(name: str, value: str) -> Declarations:
     return [(f"-webkit-{name}", value), (name, value)] if name in PREFIXED else [(name, value)]
 
 
-def _fallbacks(selectors: list[str], declarations: Declarations, scope: _Scope) -> Iterator[str]:
+def _build_fallback_rules(selectors: list[str], declarations: Declarations, scope: _Scope) -> Iterator[str]:
     said = dict(declarations)
     selectors = [one for one in selectors if not NEWER_SELECTOR.search(one)]
     if not selectors:
         return
     for name, value in declarations:
-        if call(value, MIN_MAX):
-            yield _within(NO_MIN_MAX, _without_min_max(selectors, name, value, scope))
+        if find_css_function(value, MIN_MAX):
+            yield _wrap_in_braces(NO_MIN_MAX, _build_min_max_fallback(selectors, name, value, scope))
     if said.get("overflow-wrap") == "anywhere":
-        yield _within(NO_ANYWHERE, _rule(selectors, [("word-break", "break-word")], scope))
+        yield _wrap_in_braces(NO_ANYWHERE, _format_css_rule(selectors, [("word-break", "break-word")], scope))
     for selector in selectors:
         if said.get("display", "").endswith("flex"):
             scope.flex[selector] = said.get("flex-wrap") == "wrap" or said.get("flex-direction") == "column"
         if "gap" in said and selector in scope.flex and not said.get("display", "").endswith("grid"):
-            yield _within(NO_FLEX_GAP, _margins(selector, split(said["gap"], " "), scope))
+            yield _wrap_in_braces(
+                NO_FLEX_GAP, _replace_gap_with_margins(selector, split_css_top_level(said["gap"], " "), scope)
+            )
 
 
-def _first_length(value: str) -> str:
-    while found := call(value, MIN_MAX):
+def _replace_min_max_with_length(value: str) -> str:
+    while found := find_css_function(value, MIN_MAX):
         before, arguments, after = found
         value = before + next((one for one in arguments if not one.endswith("%")), arguments[0]) + after
     return value
 
 
-def _without_min_max(selectors: list[str], name: str, value: str, scope: _Scope) -> str:
+def _build_min_max_fallback(selectors: list[str], name: str, value: str, scope: _Scope) -> str:
     """Replace CSS `min()` or `max()` by its first length; `min(100%, length)` is 100% on narrower screens."""
-    css = _rule(selectors, [(name, _first_length(value))], scope)
-    match call(value, r"\bmin"):
+    css = _format_css_rule(selectors, [(name, _replace_min_max_with_length(value))], scope)
+    match find_css_function(value, r"\bmin"):
         case (before, ["100%", length], after):
-            narrow = _within(",".join(selectors), f"{name}:{before}100%{after}")
-            css += _by_screen(f"(max-width:{_first_length(length)})", narrow, scope)
+            narrow = _wrap_in_braces(",".join(selectors), f"{name}:{before}100%{after}")
+            css += _convert_to_media_queries(f"(max-width:{_replace_min_max_with_length(length)})", narrow, scope)
     return css
 
 
-def _margins(selector: str, gap: list[str], scope: _Scope) -> str:
+def _replace_gap_with_margins(selector: str, gap: list[str], scope: _Scope) -> str:
     """Replace a flex gap by margins; an icon or input before bare text is a last child but needs one too."""
     followed = [selector + child for child in (">:not(:last-child)", ">svg:first-child", ">input", "::before")]
-    css = _rule([selector], [("gap", "0")], scope) + _rule(followed, [("margin-right", gap[-1])], scope)
+    css = _format_css_rule([selector], [("gap", "0")], scope) + _format_css_rule(
+        followed, [("margin-right", gap[-1])], scope
+    )
     if scope.flex[selector] and gap[0] != "0":
-        css += _rule([f"{selector}>*"], [(f"margin-{side}", f"calc({gap[0]}/2)") for side in SIDES["block"]], scope)
+        css += _format_css_rule(
+            [f"{selector}>*"], [(f"margin-{side}", f"calc({gap[0]}/2)") for side in SIDES["block"]], scope
+        )
     return css

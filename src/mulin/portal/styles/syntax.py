@@ -9,12 +9,12 @@ STRING = r""""(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'"""
 TOKEN = re.compile(rf"{STRING}|\\.|[()\[\]{{}};, ]")
 
 
-def compact(css: str) -> str:
+def collapse_css_whitespace(css: str) -> str:
     """Replace CSS comments and runs of whitespace by one space, leaving strings alone."""
     return re.sub(rf"({STRING})|(?:/\*.*?\*/|\s)+", lambda found: found[1] or " ", css, flags=re.DOTALL)
 
 
-def _top_level(text: str, marks: str) -> Iterator[int]:
+def _find_top_level_marks(text: str, marks: str) -> Iterator[int]:
     depth = 0
     for token in TOKEN.finditer(text):
         depth -= token[0] in ")]}"
@@ -25,17 +25,17 @@ def _top_level(text: str, marks: str) -> Iterator[int]:
         raise ValueError(f"unbalanced brackets in CSS: {text[:80]}")
 
 
-def split(text: str, separator: str) -> list[str]:
+def split_css_top_level(text: str, separator: str) -> list[str]:
     """Split CSS at a separator outside brackets and strings, dropping empty parts."""
-    cuts = list(_top_level(text, separator))
+    cuts = list(_find_top_level_marks(text, separator))
     parts = (text[start + 1 : end].strip() for start, end in zip([-1, *cuts], [*cuts, len(text)], strict=True))
     return [part for part in parts if part]
 
 
-def rules(css: str) -> Iterator[tuple[str, str | None]]:
+def parse_css_rules(css: str) -> Iterator[tuple[str, str | None]]:
     """Yield each CSS rule as its prelude and block; a statement such as `@import` has no block."""
     start, prelude = 0, ""
-    for at in _top_level(css, "{};"):
+    for at in _find_top_level_marks(css, "{};"):
         part, start = css[start:at].strip(), at + 1
         if css[at] == "{":
             prelude = part
@@ -43,11 +43,11 @@ def rules(css: str) -> Iterator[tuple[str, str | None]]:
             yield (prelude, part) if css[at] == "}" else (part, None)
 
 
-def call(text: str, name: str) -> tuple[str, list[str], str] | None:
+def find_css_function(text: str, name: str) -> tuple[str, list[str], str] | None:
     """Find the first CSS function matching a pattern; return the text before, its arguments and the text after."""
     found = re.search(rf"{name}(?=\()", text)
     if found is None:
         return None
     rest = text[found.end() :]
-    end = next(_top_level(rest, ")"))
-    return text[: found.start()], split(rest[1:end], ","), rest[end + 1 :]
+    end = next(_find_top_level_marks(rest, ")"))
+    return text[: found.start()], split_css_top_level(rest[1:end], ","), rest[end + 1 :]

@@ -19,15 +19,15 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.core import language, news, retelling
-from mulin.core.fields import Dated
+from mulin.core.fields import PlannedDateMixin
 from mulin.core.groups.queries import NAMES
-from mulin.core.language import in_english
+from mulin.core.language import is_english_active
 from mulin.core.places import opening_hours_parser
 from mulin.core.places.queries import HOTLINE
 from mulin.core.places.queries import NAMES as PLACE_NAMES
-from mulin.core.practices.state import get_switches
+from mulin.core.practices.state import get_feature_switches
 from mulin.core.readback import only_awaits_confirmation
-from mulin.core.records.calendar import missing_years
+from mulin.core.records.calendar import list_years_without_holidays
 from mulin.core.records.numbering import PATTERN as NUMBER
 from mulin.engines.text.showing import Piece
 
@@ -38,12 +38,12 @@ TIMES = re.compile(r"\d\d:\d\d–\d\d:\d\d[，；、,;]?")
 PHRASE = re.compile(r".+?(?:[，。！？；：、]+|$)", re.DOTALL)
 
 
-def _local(value: date | datetime) -> date | datetime:
-    return language.local(value) if isinstance(value, datetime) and timezone.is_aware(value) else value
+def _to_local_time(value: date | datetime) -> date | datetime:
+    return language.to_local_time(value) if isinstance(value, datetime) and timezone.is_aware(value) else value
 
 
-def _as_day(value: date | datetime) -> date:
-    local = _local(value)
+def _to_local_date(value: date | datetime) -> date:
+    local = _to_local_time(value)
     return local.date() if isinstance(local, datetime) else local
 
 
@@ -63,7 +63,7 @@ def offered(context: template.Context, content: SafeString) -> str:
     """Omit the content if its first link leads to a feature switched off at `place` or for the viewer."""
     href = content.partition('href="')[2].partition('"')[0]
     path = getattr(context.get("place"), "path", "")
-    return content if get_switches().should_show_link(href, context.get("request"), path) else ""
+    return content if get_feature_switches().should_show_link(href, context.get("request"), path) else ""
 
 
 TAG_ICONS = {"late": "triangle-alert", "soon": "clock", "now": "hourglass", "done": "check", "party": "flag"}
@@ -85,7 +85,7 @@ def capture(content: SafeString) -> SafeString:
 @register.simple_tag
 def mark(sign: str) -> str:
     """Return a punctuation mark: full-width in Chinese, its equivalent in English."""
-    return IN_ENGLISH[sign] if in_english() else sign
+    return IN_ENGLISH[sign] if is_english_active() else sign
 
 
 @register.filter
@@ -117,11 +117,11 @@ def day(value: date | datetime | None, when: str = "") -> str:
     """Format a date as 11月24日, with the year if it differs or on "year"; "weekday" adds 星期二."""
     if not value:
         return ""
-    that = _as_day(value)
+    that = _to_local_date(value)
     if when == "weekday":
-        return f"{weekday(that)} {day(that)}" if in_english() else f"{day(that)} {weekday(that)}"
-    year = when == "year" or that.year != _as_day(timezone.now()).year
-    if in_english():
+        return f"{weekday(that)} {day(that)}" if is_english_active() else f"{day(that)} {weekday(that)}"
+    year = when == "year" or that.year != _to_local_date(timezone.now()).year
+    if is_english_active():
         return dateformat.format(that, "j M Y" if year else "j M")
     return f"{that.year}年{that.month}月{that.day}日" if year else f"{that.month}月{that.day}日"
 
@@ -131,19 +131,19 @@ def weekday(value: date | datetime | None) -> str:
     """Return the name of a date's weekday in the active language, such as 星期二."""
     if not value:
         return ""
-    that = _as_day(value)
-    return dateformat.format(that, "l") if in_english() else "星期" + "一二三四五六日"[that.weekday()]
+    that = _to_local_date(value)
+    return dateformat.format(that, "l") if is_english_active() else "星期" + "一二三四五六日"[that.weekday()]
 
 
 @register.filter
 def moment(value: datetime | None, when: str = "") -> str:
     """Format a date and time in the active language, such as 11月24日 14:05."""
-    return f"{day(value, when)} {_local(value):%H:%M}" if value else ""
+    return f"{day(value, when)} {_to_local_time(value):%H:%M}" if value else ""
 
 
-register.filter("deadline", language.deadline)
-register.filter("section_title", news.section_title)
-register.filter("office_hours", opening_hours_parser.retold)
+register.filter("deadline", language.format_deadline)
+register.filter("section_title", news.translate_section_title)
+register.filter("office_hours", opening_hours_parser.translate_opening_hours)
 
 
 @register.filter
@@ -151,19 +151,19 @@ def until(value: date | datetime | None, now: date | datetime) -> str:
     """Describe the time left or overdue (还有 3 天, 晚了 2 天); on the due day, in hours and minutes if timed."""
     if not value:
         return ""
-    days = (_as_day(value) - _as_day(now)).days
+    days = (_to_local_date(value) - _to_local_date(now)).days
     if days > 0:
         return ngettext("还有 %(days)d 天", "还有 %(days)d 天", days) % {"days": days}
     if days < 0:
         return ngettext("晚了 %(days)d 天", "晚了 %(days)d 天", -days) % {"days": -days}
-    if isinstance(value, datetime) and isinstance(now, datetime) and not _ends_the_day(value):
+    if isinstance(value, datetime) and isinstance(now, datetime) and not _is_last_minute_of_day(value):
         gap = int((value - now).total_seconds()) // 60 or 1  # the last minute is not nothing
         return _("还有 %(time)s") % {"time": minutes(gap)} if gap >= 0 else _("晚了 %(time)s") % {"time": minutes(-gap)}
     return _("今天到期")
 
 
-def _ends_the_day(value: datetime) -> bool:
-    local = language.local(value)
+def _is_last_minute_of_day(value: datetime) -> bool:
+    local = language.to_local_time(value)
     return (local.hour, local.minute) == (23, 59)
 
 
@@ -277,7 +277,7 @@ def phrases(text: str) -> SafeString:
 @register.filter
 def retold(text: str) -> str:
     """Translate a title that Mulin composed and stored in Chinese into the visitor's language."""
-    return retelling.retold(text, NAMES.translate_name)
+    return retelling.translate_stored_text(text, NAMES.translate_name)
 
 
 @register.filter
@@ -289,7 +289,9 @@ def times(text: str) -> SafeString:
 @register.filter
 def years_missing(field: BoundField) -> list[int]:
     """List the years relevant to a deadline field whose public holidays have not been entered."""
-    if not (isinstance(field.field, Dated) and field.field.planned):
+    if not (isinstance(field.field, PlannedDateMixin) and field.field.planned):
         return []
     value = field.value()
-    return list(missing_years(timezone.localdate(), date(value.year, 1, 1) if isinstance(value, date) else None))
+    return list(
+        list_years_without_holidays(timezone.localdate(), date(value.year, 1, 1) if isinstance(value, date) else None)
+    )

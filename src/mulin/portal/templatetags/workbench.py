@@ -12,7 +12,7 @@ from mulin.core.access.actions.saved_views import list_saved_views
 from mulin.core.access.models import SavedView
 from mulin.core.records import day_corrections
 from mulin.core.workbench.list_pages import ListRequest
-from mulin.portal.first_steps.offer import Offer, take_offer
+from mulin.portal.first_steps.offer import FirstStepHint, take_first_step_hint
 
 register = template.Library()
 
@@ -29,13 +29,16 @@ def saved_views(context: template.Context, asked: ListRequest) -> list[tuple[Sav
 @register.filter
 def corrected_days(row: Model | None) -> list[tuple[str, str, datetime]]:
     """List each correction of a record's dates as a sentence, with who made it and when."""
-    rows = list(day_corrections.list_corrections(row)) if row else []
-    names = naming.names(one.by for one in rows) if rows else {}
-    return [(day_corrections.tell(one.label, one.was, one.value), names.get(one.by, ""), one.at) for one in rows]
+    rows = list(day_corrections.list_date_corrections(row)) if row else []
+    names = naming.get_public_actor_names(one.by for one in rows) if rows else {}
+    return [
+        (day_corrections.describe_date_correction(one.label, one.was, one.value), names.get(one.by, ""), one.at)
+        for one in rows
+    ]
 
 
 @register.simple_tag(takes_context=True)
-def first_step(context: template.Context) -> Offer | None:
+def first_step(context: template.Context) -> FirstStepHint | None:
     """Return the hint for an empty page: its purpose and first step."""
     request = context.get("request")
-    return take_offer(request) if request else None
+    return take_first_step_hint(request) if request else None

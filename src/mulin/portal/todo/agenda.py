@@ -16,13 +16,13 @@ from mulin.apps.care.queries.pairs import arranged
 from mulin.apps.voice.models import VoiceLink
 from mulin.apps.voice.queries.counted import once
 from mulin.core.gate import Viewer
-from mulin.core.places.queries import prefixes
-from mulin.core.records.days import end_of, local_day, midnight
-from mulin.portal.calendar import list_happenings
-from mulin.portal.todo.rows import Item
+from mulin.core.places.queries import list_path_prefixes
+from mulin.core.records.days import end_of_day, start_of_day, to_local_date
+from mulin.portal.calendar import list_events_on_day
+from mulin.portal.todo.rows import TaskItem
 
 TOPIC_DAYS, TOPICS = 14, 5
-VISITS = 3  # more of them fold into one line
+MAX_VISITS_LISTED = 3  # more of them fold into one line
 
 
 class Appointment(NamedTuple):
@@ -34,7 +34,7 @@ class Appointment(NamedTuple):
     note: str = ""
 
 
-class Topic(NamedTuple):
+class RecurringMatter(NamedTuple):
     """A matter, with the number of reports linked to it in the last two weeks."""
 
     number: str
@@ -42,7 +42,7 @@ class Topic(NamedTuple):
     voices: int
 
 
-def list_appointments(viewer: Viewer, items: Sequence[Item], now: datetime) -> list[Appointment]:
+def list_todays_appointments(viewer: Viewer, items: Sequence[TaskItem], now: datetime) -> list[Appointment]:
     """List today's meetings, sittings, lessons, activities and visits in the viewer's places, by time."""
     own = {
         (item.task.at, item.task.text): Appointment(item.task.at, item.text, item.task.url)
@@ -50,25 +50,27 @@ def list_appointments(viewer: Viewer, items: Sequence[Item], now: datetime) -> l
         if item.task.at and item.task.due == item.today
     }
     for path in {grant.path for grant in viewer.grants if grant.verb == "voice.read"}:
-        within = path if len(prefixes(path)) > 1 else ""
-        for one in list_happenings(viewer, local_day(now), within=within, now=now):
+        within = path if len(list_path_prefixes(path)) > 1 else ""
+        for one in list_events_on_day(viewer, to_local_date(now), within=within, now=now):
             if one.at and not one.off:
                 # Her own task leads to the staff page of the meeting.
                 href = known.href if (known := own.get((one.at, one.title))) else one.url
                 note = " · ".join(filter(None, (one.kind, one.where)))
                 own[one.at, one.title] = Appointment(one.at, one.title, href, note)
-    return sorted([*own.values(), *_list_visits(viewer, now)])
+    return sorted([*own.values(), *_list_todays_visits(viewer, now)])
 
 
-def _list_visits(viewer: Viewer, now: datetime) -> Iterator[Appointment]:
+def _list_todays_visits(viewer: Viewer, now: datetime) -> Iterator[Appointment]:
     """Yield today's care visits under the helper's name, so that onlookers cannot see who is visited."""
     if not viewer.can_somewhere("care.work"):
         return
-    today = local_day(now)
-    rows = Visit.objects.filter(pair__in=arranged(viewer), starts_at__gte=midnight(today), starts_at__lt=end_of(today))
+    today = to_local_date(now)
+    rows = Visit.objects.filter(
+        pair__in=arranged(viewer), starts_at__gte=start_of_day(today), starts_at__lt=end_of_day(today)
+    )
     rows = rows.filter(state__in=[Visit.State.PLANNED, Visit.State.BEGUN]).order_by("starts_at", "pk")
     visits = list(rows.values_list("starts_at", "pair__helper__person__name", "pair__uuid"))
-    if len(visits) > VISITS:
+    if len(visits) > MAX_VISITS_LISTED:
         href = reverse("care:visits", query={"from": today, "to": today, "state": ["planned", "begun"]})
         yield Appointment(
             visits[0][0], ngettext("帮扶走访 %(n)s 户", "帮扶走访 %(n)s 户", len(visits)) % {"n": len(visits)}, href
@@ -78,10 +80,10 @@ def _list_visits(viewer: Viewer, now: datetime) -> Iterator[Appointment]:
         yield Appointment(at, _("帮扶走访"), reverse("care:pair", args=[pair]), helper)
 
 
-def list_topics(viewer: Viewer, now: datetime) -> list[Topic]:
+def list_recurring_matters(viewer: Viewer, now: datetime) -> list[RecurringMatter]:
     """List the matters reported more than once in the last two weeks, most reported first."""
     here = viewer.build_scope_filter("voice.read", "matter__place_path")
     links = VoiceLink.objects.filter(here, undone_at=None, voice__heard_at__gte=now - timedelta(days=TOPIC_DAYS))
     counted = links.values_list("matter__thread__number", "matter__title").annotate(n=Count("pk")).filter(n__gt=1)
     rows = counted.order_by("-n", "-matter__thread__number")[:TOPICS]
-    return once(lambda: [Topic(*row) for row in rows], "topics", here, now=now)
+    return once(lambda: [RecurringMatter(*row) for row in rows], "topics", here, now=now)

@@ -17,12 +17,12 @@ from mulin.apps.voice.queries.counted import once
 from mulin.apps.voice.queries.matters import in_state
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Outcome, Phase
 from mulin.core.gate import Viewer
-from mulin.core.practices.state import get_switches
-from mulin.core.records.days import local_day, midnight
-from mulin.portal.todo.rows import Item, select_items
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.portal.todo.rows import TaskItem, filter_tasks_by_view
 
 
-class Figure(NamedTuple):
+class DashboardFigure(NamedTuple):
     """A figure on the to-do page with its link; `warm` if any number above zero is bad news."""
 
     label: str
@@ -32,73 +32,79 @@ class Figure(NamedTuple):
     warm: bool = False
 
 
-def list_figures(viewer: Viewer, items: Sequence[Item], now: datetime) -> list[Figure]:
+def list_dashboard_figures(viewer: Viewer, items: Sequence[TaskItem], now: datetime) -> list[DashboardFigure]:
     """List at most five key figures for the to-do page, chosen by the viewer's role."""
     if viewer.can_somewhere("voice.read"):
         return _list_matter_figures(viewer, now)
     own = []
     if not viewer.grants:
         own = [
-            _count_kind(items, _("待签收"), "voice.unit_accept"),
-            _count_kind(items, _("待承诺时限"), "voice.unit_promise"),
-            _count_kind(items, _("待办结"), "voice.unit_deliver"),
+            _build_task_type_figure(items, _("待签收"), "voice.unit_accept"),
+            _build_task_type_figure(items, _("待承诺时限"), "voice.unit_promise"),
+            _build_task_type_figure(items, _("待办结"), "voice.unit_deliver"),
         ]
     if viewer.can_somewhere("voice.judge"):
-        own.append(Figure(_("待回访居民"), voices.to_ask(viewer).count(), reverse("voice:calls")))
-    if viewer.can_somewhere("care.confirm") and get_switches().is_enabled_for("care.confirm", viewer):
-        own.append(_count_kind(items, _("待核实走访"), "care.confirm")._replace(href=reverse("care:confirming")))
+        own.append(DashboardFigure(_("待回访居民"), voices.to_ask(viewer).count(), reverse("voice:calls")))
+    if viewer.can_somewhere("care.confirm") and get_feature_switches().is_enabled_for("care.confirm", viewer):
+        own.append(
+            _build_task_type_figure(items, _("待核实走访"), "care.confirm")._replace(href=reverse("care:confirming"))
+        )
     if viewer.can_somewhere("system.run"):
-        own.append(_count_kind(items, _("夜间任务失败"), "upkeep.night")._replace(warm=True))
+        own.append(_build_task_type_figure(items, _("夜间任务失败"), "upkeep.night")._replace(warm=True))
     by_deadline = [
-        _count_view(items, _("7 天内到期"), "week"),
-        _count_view(items, _("今天到期"), "today"),
-        _count_view(items, _("已逾期"), "late")._replace(warm=True),
+        _build_task_view_figure(items, _("7 天内到期"), "week"),
+        _build_task_view_figure(items, _("今天到期"), "today"),
+        _build_task_view_figure(items, _("已逾期"), "late")._replace(warm=True),
     ]
     # Drop the least pressing deadline figures, so that there are at most five in all.
     return own + by_deadline[max(0, len(own) - 2) :]
 
 
-def _count_kind(items: Sequence[Item], label: str, kind: str) -> Figure:
-    return Figure(label, sum(item.task.kind.name == kind for item in items), reverse("tasks", query={"kind": kind}))
+def _build_task_type_figure(items: Sequence[TaskItem], label: str, kind: str) -> DashboardFigure:
+    return DashboardFigure(
+        label, sum(item.task.kind.name == kind for item in items), reverse("tasks", query={"kind": kind})
+    )
 
 
-def _count_view(items: Sequence[Item], label: str, view: str) -> Figure:
-    return Figure(label, len(select_items(items, view)), reverse("tasks", query={"view": view}))
+def _build_task_view_figure(items: Sequence[TaskItem], label: str, view: str) -> DashboardFigure:
+    return DashboardFigure(label, len(filter_tasks_by_view(items, view)), reverse("tasks", query={"view": view}))
 
 
-def _count_matters(viewer: Viewer, now: datetime) -> dict[str, Any]:
-    today, here = local_day(now), viewer.build_scope_filter("voice.read", lookup="below")
+def _count_matters_by_state(viewer: Viewer, now: datetime) -> dict[str, Any]:
+    today, here = to_local_date(now), viewer.build_scope_filter("voice.read", lookup="below")
     found = voices.waiting(viewer).aggregate(
-        waiting=Count("pk"), new=Count("pk", filter=Q(recorded_at__gte=midnight(today)))
+        waiting=Count("pk"), new=Count("pk", filter=Q(recorded_at__gte=start_of_day(today)))
     )
     found |= Matter.objects.filter(here, phase__in=[*LIVE, *JUDGING]).aggregate(
         oldest=Min("due_at", filter=in_state("late", now)),
         done=Count("pk", filter=Q(phase=Phase.DONE)),
         **{state: Count("pk", filter=in_state(state, now)) for state in ("running", "late", "week", "judging")},
     )
-    solved = Matter.objects.filter(here, outcome=Outcome.SOLVED, closed_at__gte=midnight(today.replace(day=1)))
+    solved = Matter.objects.filter(here, outcome=Outcome.SOLVED, closed_at__gte=start_of_day(today.replace(day=1)))
     return found | {"solved": solved.exclude(phase=Phase.MERGED).count()}
 
 
-def _list_matter_figures(viewer: Viewer, now: datetime) -> list[Figure]:
-    today = local_day(now)
-    n = once(lambda: _count_matters(viewer, now), "todo", viewer.build_scope_filter("voice.read"), now=now)
+def _list_matter_figures(viewer: Viewer, now: datetime) -> list[DashboardFigure]:
+    today = to_local_date(now)
+    n = once(lambda: _count_matters_by_state(viewer, now), "todo", viewer.build_scope_filter("voice.read"), now=now)
     # A deadline at midnight belongs to the day before, hence the second.
-    longest = (today - local_day(n["oldest"] - timedelta(seconds=1))).days if n["oldest"] else 0
+    longest = (today - to_local_date(n["oldest"] - timedelta(seconds=1))).days if n["oldest"] else 0
 
     def link(**query: object) -> str:
         return reverse("voice:desk", query=query)
 
     return [
-        Figure(_("待受理诉求"), n["waiting"], reverse("voice:pile"), _("今天新增 %(n)s") % {"n": n["new"]}),
-        Figure(_("在办事项"), n["running"], link(state="running"), _("本周到期 %(n)s") % {"n": n["week"]}),
-        Figure(
+        DashboardFigure(_("待受理诉求"), n["waiting"], reverse("voice:pile"), _("今天新增 %(n)s") % {"n": n["new"]}),
+        DashboardFigure(_("在办事项"), n["running"], link(state="running"), _("本周到期 %(n)s") % {"n": n["week"]}),
+        DashboardFigure(
             _("逾期事项"),
             n["late"],
             link(state="late"),
             ngettext("最长 %(n)s 天", "最长 %(n)s 天", longest) % {"n": longest} if longest else "",
             warm=True,
         ),
-        Figure(_("待回访事项"), n["judging"], link(state="judging"), _("已办结 %(n)s") % {"n": n["done"]}),
-        Figure(_("本月已解决"), n["solved"], link(state="solved", closed_from=today.replace(day=1)), _("居民确认")),
+        DashboardFigure(_("待回访事项"), n["judging"], link(state="judging"), _("已办结 %(n)s") % {"n": n["done"]}),
+        DashboardFigure(
+            _("本月已解决"), n["solved"], link(state="solved", closed_from=today.replace(day=1)), _("居民确认")
+        ),
     ]

@@ -12,27 +12,34 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.queries import voices
 from mulin.core.gate import Viewer
-from mulin.core.language import local
-from mulin.core.pages import Request, page
+from mulin.core.language import to_local_time
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.grid_filters import GridListing
-from mulin.core.places.grids import label_grids
-from mulin.portal.navigation import list_shortcuts
-from mulin.portal.tasks import name_scope, spans_communities
+from mulin.core.places.grids import build_grid_choices
+from mulin.portal.navigation import list_menu_shortcuts
+from mulin.portal.tasks import get_all_tasks_tab_label, has_several_communities
 from mulin.portal.todo import agenda
-from mulin.portal.todo.figures import list_figures
-from mulin.portal.todo.rows import Item, Row, describe_items, fold_items, list_items, select_items
+from mulin.portal.todo.figures import list_dashboard_figures
+from mulin.portal.todo.rows import (
+    TaskItem,
+    TaskRow,
+    add_task_details,
+    filter_tasks_by_view,
+    group_tasks_into_rows,
+    list_task_items,
+)
 
-ROWS = 12
+MAX_ROWS = 12
 NOON, EVENING = 12, 18
 
 
-def _greet(viewer: Viewer, now: datetime) -> str:
-    hour = local(now).hour
+def _format_greeting(viewer: Viewer, now: datetime) -> str:
+    hour = to_local_time(now).hour
     words = _("早上好，%(name)s") if hour < NOON else _("下午好，%(name)s") if hour < EVENING else _("晚上好，%(name)s")
     return words % {"name": viewer.name}
 
 
-def _link_row(row: Row, view: str) -> str:
+def _get_task_row_url(row: TaskRow, view: str) -> str:
     """Return a row's URL: its task, or for a group its app's list, or under a narrower tab just its tasks."""
     if not row.is_pile:
         return row.first.task.url
@@ -41,7 +48,7 @@ def _link_row(row: Row, view: str) -> str:
     return reverse("tasks", query={"kind": row.kind.name} | ({"view": view} if view else {}))
 
 
-def _count_by_grid(request: Request, items: list[Item], view: str) -> list[tuple[str, int, str]]:
+def _count_tasks_by_grid(request: Request, items: list[TaskItem], view: str) -> list[tuple[str, int, str]]:
     """List each grid of the viewer's only community, with its number of tasks and their URL."""
     grids = GridListing(request, "people.read", "task__place")
     if not request.viewer.can_somewhere("people.edit") or not grids.is_one_community:
@@ -49,47 +56,47 @@ def _count_by_grid(request: Request, items: list[Item], view: str) -> list[tuple
     counts, narrowed = grids.count_rows(items), {"view": view} if view else {}
     return [
         (name, counts[uuid], reverse("tasks", query={"grid": uuid} | narrowed))
-        for uuid, name in label_grids(grids.grids)
+        for uuid, name in build_grid_choices(grids.grids)
     ]
 
 
-@page(signed_in=True)
-def show_todo(request: Request) -> HttpResponse:
+@declare_page_access(signed_in=True)
+def show_todo_page(request: Request) -> HttpResponse:
     """Show the open tasks of a staff member or a unit; redirect a resident to the home page."""
     viewer, now = request.viewer, timezone.now()
     if not (viewer.grants or viewer.groups):
         return redirect("home")
-    items = list_items(viewer, now)
+    items = list_task_items(viewer, now)
     tabs = {"mine": _("我的")} if viewer.grants else {}
-    tabs |= {"": name_scope(viewer), "late": _("逾期")}
+    tabs |= {"": get_all_tasks_tab_label(viewer), "late": _("逾期")}
     view = request.GET.get("view", "")
     view = view if view in tabs else ""
-    folded = fold_items(select_items(items, view))
+    folded = group_tasks_into_rows(filter_tasks_by_view(items, view))
     # Urgent rows do not count against the limit.
-    rows = folded if "all" in request.GET else folded[: ROWS + sum(row.kind.urgent for row in folded)]
-    describe_items([row.first for row in rows], viewer, now, named=[row.first for row in rows if not row.is_pile])
+    rows = folded if "all" in request.GET else folded[: MAX_ROWS + sum(row.kind.urgent for row in folded)]
+    add_task_details([row.first for row in rows], viewer, now, named=[row.first for row in rows if not row.is_pile])
     reads = viewer.can_somewhere("voice.read")
-    appointments = agenda.list_appointments(viewer, items, now)
+    appointments = agenda.list_todays_appointments(viewer, items, now)
     context = {
-        "greeting": _greet(viewer, now),
+        "greeting": _format_greeting(viewer, now),
         "now": now,
-        "figures": list_figures(viewer, items, now),
-        "tabs": [(name, label, len(select_items(items, name))) for name, label in tabs.items()],
+        "figures": list_dashboard_figures(viewer, items, now),
+        "tabs": [(name, label, len(filter_tasks_by_view(items, name))) for name, label in tabs.items()],
         "view": view,
-        "rows": [(row, _link_row(row, view)) for row in rows],
+        "rows": [(row, _get_task_row_url(row, view)) for row in rows],
         "has_buttons": viewer.grants and any(row.can_be_claimed or row.can_be_released for row in rows),
         "rows_left": sum(len(row.items) for row in folded[len(rows) :]),
-        "by_community": spans_communities(viewer),
-        "grids": _count_by_grid(request, select_items(items, view), view),
+        "by_community": has_several_communities(viewer),
+        "grids": _count_tasks_by_grid(request, filter_tasks_by_view(items, view), view),
         "appointments": appointments,
         "next_appointment": next((one for one in appointments if one.at >= now), None),
         "reads": reads,
-        "topics": agenda.list_topics(viewer, now) if reads else [],
+        "topics": agenda.list_recurring_matters(viewer, now) if reads else [],
         "topic_days": agenda.TOPIC_DAYS,
         "steers": viewer.can_somewhere("matter.steer"),
         "records": viewer.can_somewhere("voice.record"),
         "manages": viewer.can_somewhere("access.manage"),
-        "shortcuts": list_shortcuts(viewer) if reads else [],
+        "shortcuts": list_menu_shortcuts(viewer) if reads else [],
         "stacks": voices.open_stacks(viewer) if reads else [],
     }
     return render(request, "todo/page.html", context)

@@ -14,14 +14,14 @@ from django.utils.translation import gettext_noop, ngettext
 
 from mulin.core import gate
 from mulin.core.access import hands
-from mulin.core.access.actions.looks import record_looks
+from mulin.core.access.actions.looks import write_access_log_rows
 from mulin.core.gate import Viewer
-from mulin.core.language import local, short_day
+from mulin.core.language import format_short_date, to_local_time
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import community_path, prefixes
+from mulin.core.places.queries import get_community_path, list_path_prefixes
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Cell, build_hours_late_cell
 from mulin.portal.templatetags.mulin import of_place, retold
 
@@ -47,11 +47,11 @@ ICONS = {  # by the first part of a kind's name
 
 
 @dataclass
-class Item:
-    """A task with its assignee; `describe_items` adds the resident, the place and the community."""
+class TaskItem:
+    """A task with its assignee; `add_task_details` adds the resident, the place and the community."""
 
     task: owed.Task
-    hand: hands.Hand
+    hand: hands.Assignee
     now: datetime
     today: date
     person: Person | None = None
@@ -66,7 +66,7 @@ class Item:
     @property
     def community_path(self) -> str:
         """Return the path of the task's community, or "" if it has no place."""
-        return community_path(self.task.place) if self.task.place else ""
+        return get_community_path(self.task.place) if self.task.place else ""
 
     @property
     def text(self) -> str:
@@ -113,11 +113,11 @@ class Item:
             return Cell(ngettext("逾期 %(n)s 天", "逾期 %(n)s 天", -left) % {"n": -left}, style="late")
         if task.ends and self.is_late:
             return build_hours_late_cell(task.ends, self.now)
-        day = {0: _("今天"), 1: _("明天")}.get(left) or short_day(task.due, self.today)
-        return Cell(f"{day} {local(task.at):%H:%M}" if task.at else day, style="" if left else "soon")
+        day = {0: _("今天"), 1: _("明天")}.get(left) or format_short_date(task.due, self.today)
+        return Cell(f"{day} {to_local_time(task.at):%H:%M}" if task.at else day, style="" if left else "soon")
 
 
-VIEWS: dict[str, Callable[[Item], bool]] = {
+TASK_VIEW_FILTERS: dict[str, Callable[[TaskItem], bool]] = {
     "mine": lambda item: item.is_mine,
     "late": lambda item: item.is_late,
     "today": lambda item: not item.is_late and item.task.due == item.today,
@@ -125,60 +125,60 @@ VIEWS: dict[str, Callable[[Item], bool]] = {
 }
 
 
-def select_items(items: Sequence[Item], view: str) -> list[Item]:
+def filter_tasks_by_view(items: Sequence[TaskItem], view: str) -> list[TaskItem]:
     """Return the tasks that match a named view, or all of them for an unknown name."""
-    return list(filter(VIEWS[view], items)) if view in VIEWS else list(items)
+    return list(filter(TASK_VIEW_FILTERS[view], items)) if view in TASK_VIEW_FILTERS else list(items)
 
 
-def list_items(viewer: Viewer, now: datetime) -> list[Item]:
+def list_task_items(viewer: Viewer, now: datetime) -> list[TaskItem]:
     """List all of the viewer's open tasks with their assignees, urgent ones first."""
-    tasks, today = owed.waiting(viewer, now=now), local_day(now)
-    known = hands.of(tasks, viewer, today)
-    return [Item(task, known[hands.mark(task)], now, today) for task in tasks]
+    tasks, today = owed.list_open_tasks(viewer, now=now), to_local_date(now)
+    known = hands.find_task_assignees(tasks, viewer, today)
+    return [TaskItem(task, known[hands.compute_task_hash(task)], now, today) for task in tasks]
 
 
-def describe_items(items: Sequence[Item], viewer: Viewer, now: datetime, *, named: Sequence[Item]) -> None:
+def add_task_details(items: Sequence[TaskItem], viewer: Viewer, now: datetime, *, named: Sequence[TaskItem]) -> None:
     """Add the place and community to task items, and the resident to those that are `named`."""
-    paths = {path for item in items if item.task.place for path in prefixes(item.task.place)}
+    paths = {path for item in items if item.task.place for path in list_path_prefixes(item.task.place)}
     # A door says who is meant, so it is shown only beside a name.
     rows = Place.objects.filter(path__in=paths).exclude(kind=Kind.DOOR).only("path", "kind", "name", "name_en")
     titles = {place.path: place.title for place in rows}
     for item in items:
-        above = prefixes(item.task.place) if item.task.place else []
+        above = list_path_prefixes(item.task.place) if item.task.place else []
         item.where = next((titles[path] for path in reversed(above) if path in titles), "")
         item.community = titles.get(item.community_path, "")
-    _name_residents([item for item in named if item.task.person], viewer, now)
+    _attach_residents_and_log_access([item for item in named if item.task.person], viewer, now)
 
 
-def _name_residents(items: Sequence[Item], viewer: Viewer, now: datetime) -> None:
+def _attach_residents_and_log_access(items: Sequence[TaskItem], viewer: Viewer, now: datetime) -> None:
     rows = Person.with_guests.filter(uuid__in={item.task.person for item in items}).select_related("place")
-    people = {person.uuid: person for person in gate.visible(rows, viewer, "read")} if items else {}
+    people = {person.uuid: person for person in gate.filter_visible(rows, viewer, "read")} if items else {}
     seen = defaultdict[str, set[UUID]](set)
     for item in items:
         if person := people.get(UUID(item.task.person)):
             item.person, item.where = person, person.place.title
             seen[item.task.kind.sensitive].add(person.uuid)
     for field, subjects in seen.items():
-        record_looks(subjects=subjects, field=field, purpose=PURPOSE, by=viewer, now=now)
+        write_access_log_rows(subjects=subjects, field=field, purpose=PURPOSE, by=viewer, now=now)
 
 
-def _name_first(first: str, count: int, several: str) -> str:
+def _format_first_of_several(first: str, count: int, several: str) -> str:
     return several % {"first": first, "n": count} if first and count > 1 else first
 
 
 @dataclass(frozen=True)
-class Row:
+class TaskRow:
     """One row of the to-do table: a single task, or a group of one type with the earliest first."""
 
-    items: list[Item]
+    items: list[TaskItem]
 
     @property
-    def first(self) -> Item:
+    def first(self) -> TaskItem:
         """Return the task whose deadline the row shows."""
         return self.items[0]
 
     @property
-    def kind(self) -> owed.Kind:
+    def kind(self) -> owed.TaskType:
         """Return the type of the row's tasks."""
         return self.first.task.kind
 
@@ -197,7 +197,9 @@ class Row:
     @property
     def whom(self) -> str:
         """Return the first party that the row's tasks concern, with the number of parties if several."""
-        return _name_first(self.first.whom, len({item.task.whom for item in self.items}), _("%(first)s等 %(n)s 方"))
+        return _format_first_of_several(
+            self.first.whom, len({item.task.whom for item in self.items}), _("%(first)s等 %(n)s 方")
+        )
 
     @property
     def where(self) -> str:
@@ -205,7 +207,7 @@ class Row:
         places = len({item.task.place for item in self.items})
         if places > 1 and self.first.where == self.first.community:
             return ngettext("%(n)s 处", "%(n)s 处", places) % {"n": places}
-        return _name_first(self.first.where, places, _("%(first)s等 %(n)s 处"))
+        return _format_first_of_several(self.first.where, places, _("%(first)s等 %(n)s 处"))
 
     @property
     def community(self) -> str:
@@ -227,7 +229,7 @@ class Row:
     def handler(self) -> str:
         """Return who is working on the row's tasks, or "" if nobody is yet."""
         names = [item.hand.name for item in self.items if item.hand.grid or not item.hand.head]
-        return _name_first(names[0], len(set(names)), _("%(first)s等 %(n)s 人")) if names else ""
+        return _format_first_of_several(names[0], len(set(names)), _("%(first)s等 %(n)s 人")) if names else ""
 
     @property
     def is_begun(self) -> bool:
@@ -245,16 +247,16 @@ class Row:
         return not self.is_pile and self.first.hand.mine and self.first.hand.taken and self.kind.whose == "anyone"
 
 
-def fold_items(items: Sequence[Item]) -> list[Row]:
+def group_tasks_into_rows(items: Sequence[TaskItem]) -> list[TaskRow]:
     """Group tasks into one row per type, in order; urgent tasks and today's appointments keep their own."""
-    rows: list[Row] = []
-    piles: dict[str, Row] = {}
+    rows: list[TaskRow] = []
+    piles: dict[str, TaskRow] = {}
     for item in items:
         kind = item.task.kind
         if kind.urgent or (item.task.at and item.task.due == item.today):
-            rows.append(Row([item]))
+            rows.append(TaskRow([item]))
         elif kind.name in piles:
             piles[kind.name].items.append(item)
         else:
-            rows.append(piles.setdefault(kind.name, Row([item])))
+            rows.append(piles.setdefault(kind.name, TaskRow([item])))
     return rows

@@ -14,13 +14,13 @@ from django.db.models import ProtectedError, QuerySet
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.models import Voice
 from mulin.core.gate import Grant, Viewer
-from mulin.core.labels import model_of, stored_label
-from mulin.core.people.erasing import forget
+from mulin.core.labels import get_model_by_stored_label, get_stored_label
+from mulin.core.people.erasing import erase_person
 from mulin.core.people.models import Person
 from mulin.core.records import attachments, search, vacuum
 from mulin.core.records.models import Attachment, Entry, Sealed, SealKey, Thread
-from mulin.core.records.sealed import shred
-from mulin.core.records.writing import writing
+from mulin.core.records.sealed import erase_sealed_text
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 from mulin.project.backup.keys_file import Keys, rolled
 
@@ -39,15 +39,15 @@ def erase_again(keys: Keys, *, now: datetime, wrong: list[str]) -> int:
     rows = _rows(keys, wrong)
     count += rows + _fields(keys)
     if rows:  # the index does not follow deleted rows by itself
-        search.rebuild()
-    vacuum.clean_indexes()
-    vacuum.clean_file()
+        search.rebuild_search_index()
+    vacuum.optimize_fts_tables()
+    vacuum.checkpoint_database_wal()
     return count
 
 
 def _missing(model: Any, keys: Keys) -> set[UUID]:
     """Return the uuids of a model's restored rows that the keys file no longer lists."""
-    living = keys.living.get(stored_label(model))
+    living = keys.living.get(get_stored_label(model))
     return set() if living is None else set(model._base_manager.values_list("uuid", flat=True)) - living  # noqa: SLF001
 
 
@@ -63,7 +63,7 @@ def _people(keys: Keys, now: datetime, wrong: list[str]) -> int:
     gone = _missing(Person, keys)
     for person in _named(Person.with_guests.all(), gone):
         try:
-            forget(person=person, by=BY, now=now)
+            erase_person(person=person, by=BY, now=now)
         except Refusal as no:
             wrong.append(f"居民登记 {person.uuid}:{no} Erased since, could not be erased again.")
     return len(gone)
@@ -74,7 +74,7 @@ def _files(keys: Keys, now: datetime) -> int:
     gone = _missing(Attachment, keys)
     rows = _named(Attachment.objects.select_related("thread"), gone)
     for row in sorted(rows, key=lambda row: row.pk):
-        attachments.drop(row, by=BY, now=now)
+        attachments.delete_attachment(row, by=BY, now=now)
     return len(gone)
 
 
@@ -88,11 +88,11 @@ def _texts(keys: Keys, now: datetime) -> int:
     for voice in withdrawn:
         intake.withdraw(number=voice.thread.number, by=BY, now=now, forget=voice.words.uuid in gone)
     silent = {row.uuid: row for row in _named(Sealed.objects.filter(shredded_at=None), gone)}
-    with writing(by=BY, now=now) as writer:
+    with write_to_register(by=BY, now=now) as writer:
         for thread, names in _said(set(silent)).items():
             writer.add_entry(thread, "redacted", {"sealed": sorted(str(name) for name in names)})
         for row in silent.values():
-            shred(row, now=now)
+            erase_sealed_text(row, now=now)
     return len(gone) + sum(voice.words.uuid not in gone for voice in withdrawn)
 
 
@@ -148,7 +148,7 @@ def _fields(keys: Keys) -> int:
     count = 0
     for field, names in keys.emptied.items():
         label, _, name = field.rpartition(".")
-        rows: Any = model_of(label)._base_manager  # noqa: SLF001
+        rows: Any = get_model_by_stored_label(label)._base_manager  # noqa: SLF001
         full = [one for one in rows.exclude(**{name: ""}).values_list("uuid", flat=True) if one in names]
         for start in range(0, len(full), BATCH):
             count += rows.filter(uuid__in=full[start : start + BATCH]).update(**{name: ""})

@@ -49,5 +49,5 @@ def send_files(entry: dict[str, Any] | None, work: Path) -> None:
     if entry:
         (work / unfinished.SETTLING).touch()
         names = [file.name for file in storage.list_files()]
-        copy_files(names, storage.get_backend(), _open(entry), lambda *_progress: None)
+        copy_files(names, storage.get_storage_backend(), _open(entry), lambda *_progress: None)
         shutil.rmtree(work / "files", ignore_errors=True)

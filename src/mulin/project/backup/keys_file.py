@@ -23,7 +23,7 @@ from django.apps import apps
 from django.db.models import Model
 
 from mulin import canon
-from mulin.core.labels import stored_label
+from mulin.core.labels import get_stored_label
 from mulin.core.records import appendonly
 from mulin.project.backup import order
 from mulin.project.backup.refusals import Unusable
@@ -61,7 +61,7 @@ def rolled() -> list[type[Model]]:
         if model.__module__.startswith("mulin.")
         and not model._meta.proxy  # noqa: SLF001 - Django's documented options
         and any(one.name == "uuid" for one in model._meta.concrete_fields)  # noqa: SLF001
-        and model._meta.db_table not in {SEALED, *appendonly.tables()}  # noqa: SLF001 - its keys tell; never erased
+        and model._meta.db_table not in {SEALED, *appendonly.list_append_only_tables()}  # noqa: SLF001 - its keys tell; never erased
     ]
 
 
@@ -77,7 +77,7 @@ def _lines(snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any]) 
         yield {"key": [str(name), base64.b64encode(secret).decode()]}
     there = set(snapshot.tables())
     for model in rolled():
-        meta, label = model._meta, stored_label(model)  # noqa: SLF001
+        meta, label = model._meta, get_stored_label(model)  # noqa: SLF001
         columns = snapshot.columns(meta.db_table) if meta.db_table in there else []
         if "uuid" not in columns:  # a backup before `mulin migrate` meets the tables of the version before
             continue

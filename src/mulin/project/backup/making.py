@@ -186,7 +186,7 @@ def _files(making: Path, shelf: Shelf, sealed_to: pyrage.x25519.Recipient | None
             yield name, known[1], known[2]
             continue
         try:
-            yield name, *store(target, storage.read_chunks(file.name), sealed_to)
+            yield name, *store(target, storage.read_file_chunks(file.name), sealed_to)
         except FileNotFoundError:  # erased meanwhile
             target.unlink(missing_ok=True)
 

@@ -27,11 +27,11 @@ def why(error: Exception) -> str:
     plain = WHY.get(error.errno or 0, error.strerror or str(error)) if isinstance(error, OSError) else ""
     if not apps.ready:  # a key is made, and a new home prepared, before Django starts
         return plain
-    from mulin.core.records.locking import causes  # noqa: PLC0415 - wants Django, this module is read before it
-    from mulin.portal.errors import no_room  # noqa: PLC0415
+    from mulin.core.records.locking import iter_exception_chain  # noqa: PLC0415 - wants Django, this module is read before it
+    from mulin.portal.errors import is_disk_full_error  # noqa: PLC0415
 
-    if any(map(no_room, causes(error))):
+    if any(map(is_disk_full_error, iter_exception_chain(error))):
         return WHY[errno.ENOSPC]
-    if any(getattr(cause, "sqlite_errorname", "").startswith("SQLITE_IOERR") for cause in causes(error)):
+    if any(getattr(cause, "sqlite_errorname", "").startswith("SQLITE_IOERR") for cause in iter_exception_chain(error)):
         return "磁盘写不进去，满了或者坏了"  # SQLite does not always say which
     return plain

@@ -21,7 +21,7 @@ from django.db.migrations.loader import MigrationLoader
 from mulin.core import storage
 from mulin.core.records import checks
 from mulin.core.records.models import Attachment, Sealed, SealKey
-from mulin.core.storage.filesystem import sync
+from mulin.core.storage.filesystem import fsync_path
 from mulin.project.backup import erasing, keys_file, locked, order, unfinished
 from mulin.project.backup.backup_folder import scratch
 from mulin.project.backup.keys_file import Keys
@@ -147,7 +147,7 @@ def restore(found: Opened, keys: Keys, *, now: datetime, step: Say, films: bool 
     done.erased = erasing.erase_again(keys, now=now, wrong=done.wrong)
     done.told += [*found.damaged, *_attachments()]
     step("全部核对 · verifying")
-    done.wrong += [f"{finding.where}: {finding.what}" for finding in checks.findings()]
+    done.wrong += [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
     return done
 
 
@@ -270,9 +270,9 @@ def _files(found: Opened, *, films: bool) -> None:
         target.parent.mkdir(parents=True, exist_ok=True)
         with private(target) as out:
             pour(found.folder / FILES / name, out, found.identity)
-        sync(target)
+        fsync_path(target)
     for folder in [root, *(path for path in root.iterdir() if path.is_dir())]:
-        sync(folder)
+        fsync_path(folder)
 
 
 def _attachments() -> Iterator[str]:
@@ -281,7 +281,7 @@ def _attachments() -> Iterator[str]:
     for number, name, wanted in Attachment.objects.values_list("thread__number", "path", "sha256").iterator():
         if name not in seen:
             total = hashlib.sha256()
-            for piece in storage.read_chunks(name) if storage.get_size(name) else ():
+            for piece in storage.read_file_chunks(name) if storage.get_file_size(name) else ():
                 total.update(piece)
             seen[name] = total.hexdigest()
         if seen[name] != wanted:

@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core import jobs
 from mulin.core.jobs.kinds import Text
 from mulin.core.jobs.models import Job
-from mulin.core.jobs.work import ForAnotherServer, Work
+from mulin.core.jobs.work import ForAnotherServer, JobRun
 from mulin.core.refusals import Refusal
 from mulin.project import nightly
 from mulin.project.backup import copies, drilling, making, status
@@ -23,7 +23,7 @@ PATIENCE = timedelta(hours=1)  # for the server that holds the newest set
 HOURS = [(time(2, 0), BACKUP), (time(3, 30), DRILL)]
 
 
-def backup(work: Work) -> None:
+def backup(work: JobRun) -> None:
     """Create and copy the nightly backup set; a retry after a kill discards the partial set."""
     try:
         plan = status.plan()
@@ -42,7 +42,7 @@ def backup(work: Work) -> None:
     )
 
 
-def drill(work: Work) -> None:
+def drill(work: JobRun) -> None:
     """Run the nightly restore drill; the error texts are saved with the drill's result, not with the job."""
     try:
         plan, newest = status.plan(), status.last_backup()

@@ -185,7 +185,7 @@ def _read_backup(report: dict[str, Any], here: Shelf) -> Backup | None:
 
 def publish_backup_status(now: datetime) -> None:
     """Publish this server's last backup and drill to the other servers; the worker repeats it each minute."""
-    if not servers.may_be_several():
+    if not servers.supports_multiple_servers():
         return
     to = plan()
     backup, drill, said = last_backup(to.root), last_drill(to.root), None

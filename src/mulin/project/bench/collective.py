@@ -64,7 +64,7 @@ def _read_in(place: Any, files: list[tuple[str, bytes]], now: datetime) -> None:
 
 
 def _sheets(assets: int, leases: int, year: int) -> list[tuple[str, bytes]]:
-    from mulin.core.csv_export import as_xlsx  # noqa: PLC0415
+    from mulin.core.csv_export import build_xlsx  # noqa: PLC0415
 
     kinds = ("店面", "厂房", "鱼塘", "土地")
     owned = [(f"Z{n}", f"{n} 号资产", kinds[n % 4], 40 + n % 90, 1000 * n) for n in range(assets)]
@@ -83,8 +83,8 @@ def _sheets(assets: int, leases: int, year: int) -> list[tuple[str, bytes]]:
     ]
     heads = ("资产编号", "承租方", "起始日期", "终止日期", "年租金", "付款方式", "递增", "已交至")
     return [
-        ("assets", as_xlsx([("资产编号", "资产名称", "类别", "面积（㎡）", "原值"), *owned])),
-        ("contracts", as_xlsx([heads, *let])),
+        ("assets", build_xlsx([("资产编号", "资产名称", "类别", "面积（㎡）", "原值"), *owned])),
+        ("contracts", build_xlsx([heads, *let])),
     ]
 
 

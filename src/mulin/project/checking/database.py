@@ -10,11 +10,11 @@ from django.db import DatabaseError, connection
 from django.db.migrations.recorder import MigrationRecorder
 
 from mulin.core.jobs import queries as jobs
-from mulin.core.people.identity_numbers import list_under_former_keys, list_unreadable
+from mulin.core.people.identity_numbers import list_numbers_under_old_keys, list_undecryptable_numbers
 from mulin.core.records import appendonly
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
-from mulin.core.records.queries import latest_day
+from mulin.core.records.queries import find_latest_sealed_day
 from mulin.project import faults, migrating
 from mulin.project.backup import unfinished
 from mulin.project.checking import capacity
@@ -71,14 +71,14 @@ def _half() -> Finding:
 
 
 def _identity_numbers() -> Iterator[Finding]:
-    if lost := list_unreadable().count():
+    if lost := list_undecryptable_numbers().count():
         yield Finding(
             CARE, "identity-key", f"{lost} 个身份证号读不出来：加密它们的密钥不在设置里。",
             f"{lost} identity numbers cannot be read: the key they were encrypted under is not in the settings.",
             "请把原来的 MULIN_SECRET_KEY 放进 MULIN_SECRET_KEY_FALLBACKS；找不回来，就请社区重新导入号码。",
             "Put the former MULIN_SECRET_KEY into MULIN_SECRET_KEY_FALLBACKS; if it is lost, import the numbers again.",
         )  # fmt: skip
-    if waiting := list_under_former_keys().count():
+    if waiting := list_numbers_under_old_keys().count():
         yield Finding(
             CARE, "identity-renewal", f"{waiting} 个身份证号还用旧密钥加密着。",
             f"{waiting} identity numbers are still encrypted under a former key.",
@@ -98,7 +98,7 @@ def _demo() -> Iterator[Finding]:
 
 
 def _locks() -> Iterator[Finding]:
-    missing = appendonly.missing()
+    missing = appendonly.list_missing_triggers()
     if missing:
         names = "、".join(missing)
         yield Finding(
@@ -129,7 +129,7 @@ def _clock(now: datetime) -> Iterator[Finding]:
             f"This machine's clock ({now:%Y-%m-%d %H:%M} UTC) is behind the last entry of the register.",
             "请先把钟对准（timedatectl set-ntp true），再开机办事。", "Set the clock right before anything is written.",
         )  # fmt: skip
-    elif (day := latest_day()) and day.date > local_day(now):
+    elif (day := find_latest_sealed_day()) and day.date > to_local_date(now):
         yield Finding(
             CARE, "clock-was-ahead", f"钟曾经走快过，到 {day.date} 的校验码提前封了。",
             f"The clock was ahead: the daily codes up to {day.date} were sealed early.",
@@ -138,7 +138,7 @@ def _clock(now: datetime) -> Iterator[Finding]:
 
 
 def _waiting(now: datetime) -> Iterator[Finding]:
-    late = jobs.overdue(now - WAITING).count()
+    late = jobs.list_overdue_jobs(now - WAITING).count()
     if late:
         yield Finding(
             CARE, "worker", f"有 {late} 件后台任务等了十分钟以上，后台可能没开。",

@@ -13,7 +13,7 @@ from django.conf import settings
 from django.core import checks
 
 from mulin.core.notifications import ports
-from mulin.core.notifications.short_forms import Form
+from mulin.core.notifications.short_forms import TemplateKind
 from mulin.project import storage_settings
 from mulin.project.checking.finding import CARE, UNSAFE, Finding
 from mulin.project.upkeep import alerts
@@ -71,8 +71,8 @@ KNOWN = frozenset(
         *storage_settings.NAMES,
         *(
             f"MULIN_{way}_{name}_{form.name}"
-            for way, name, form in product(("SMS", "WECHAT"), ("TEMPLATE", "VARIABLES"), Form)
-            if form is not Form.NEWS
+            for way, name, form in product(("SMS", "WECHAT"), ("TEMPLATE", "VARIABLES"), TemplateKind)
+            if form is not TemplateKind.NEWS
         ),
     ]
 )
@@ -170,14 +170,14 @@ def unknown(environ: Mapping[str, str]) -> Iterator[Finding]:
 
 def _ports() -> Iterator[Finding]:
     """Report notification gateways that are configured but cannot be used."""
-    for way, setting in ports.PORTS.items():
-        name = ports.named(way)
-        if fault := ports.misconfigured(way):
+    for way, setting in ports.GATEWAY_SETTINGS.items():
+        name = ports.get_backend_setting(way)
+        if fault := ports.find_gateway_setting_error(way):
             yield Finding(
                 UNSAFE, "port", f"{setting}={name} 没有设全，{way.label}发不出去。", f"{setting}={name} is incomplete.",
                 *fault,
             )  # fmt: skip
-        elif name and ports.port(way) is None:
+        elif name and ports.find_channel_backend(way) is None:
             yield Finding(
                 UNSAFE, "port", f"{setting}={name} 用不了，{way.label}发不出去。", f"{setting}={name} names no port.",
                 "请写 file、console、aliyun（短信）、official（微信）、smtp（邮件），或者自己的 package.module:Class。",
@@ -186,8 +186,8 @@ def _ports() -> Iterator[Finding]:
 
 
 def _alerts() -> Iterator[Finding]:
-    for way in sorted({way for way, _to in alerts.recipients() if not ports.named(way)}):
-        setting = ports.PORTS[way]
+    for way in sorted({way for way, _to in alerts.recipients() if not ports.get_backend_setting(way)}):
+        setting = ports.GATEWAY_SETTINGS[way]
         yield Finding(
             CARE, "alerts", "MULIN_ALERT_TO 里有人收不到提醒。", "Somebody in MULIN_ALERT_TO cannot be reached.",
             f"请设好 {setting}。", f"Set {setting}.",

@@ -100,14 +100,14 @@ def backups(now: datetime) -> Iterator[Finding]:
 
 def _store() -> Iterator[Finding]:
     """Check that the object store can save, read and delete a file, and keeps no old versions."""
-    backend = storage.get_backend()
+    backend = storage.get_storage_backend()
     if backend.is_local:
         return
     name = f"{server_reports.FOLDER}{servers.get_server_id()}.probe"
     try:
-        storage.save(name, b"probe")
-        storage.read(name)
-        storage.delete(name)
+        storage.save_file(name, b"probe")
+        storage.read_file(name)
+        storage.delete_file(name)
     except storage.StorageUnavailable as error:
         chinese, _newline, english = faults.of_storage(error).partition("\n")
         yield Finding(UNSAFE, "store", chinese, english, "", "")

@@ -14,8 +14,8 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.core.pages import Request
-from mulin.core.submit import rebase
-from mulin.core.workbench import Action, Subject
+from mulin.core.submit import update_form_version
+from mulin.core.workbench import Action, ActionSubject
 from mulin.core.workbench.action_pages import render_action
 
 
@@ -40,18 +40,18 @@ class Table:
         return hashlib.sha256(repr(self.rows).encode()).hexdigest()[:16]
 
 
-def build_subject(facts: str = "", **context: object) -> Subject:
+def build_subject(facts: str = "", **context: object) -> ActionSubject:
     """Return the checklist as the subject of an action page."""
-    return Subject(title=_("开通清单"), url=reverse("checklist:steps"), facts=facts, context=lambda: context)
+    return ActionSubject(title=_("开通清单"), url=reverse("checklist:steps"), facts=facts, context=lambda: context)
 
 
 def show_preview(
-    request: Request, subject: Subject, action: Action, form: PreviewedForm, preview: Table
+    request: Request, subject: ActionSubject, action: Action, form: PreviewedForm, preview: Table
 ) -> HttpResponse | None:
     """Render the form with a preview of its result; return None if the user has already seen this preview."""
     if form.cleaned_data["shown"] == preview.digest:
         return None
-    rebase(form, preview.digest, "shown")
+    update_form_version(form, preview.digest, "shown")
     context = {**subject.context(), "preview": preview}
     saving = replace(action, button=_("保存"), intro="checklist/preview.html")
     return render_action(request, replace(subject, context=lambda: context), saving, "", form)

@@ -14,13 +14,13 @@ from django.utils.translation import gettext as _
 
 from mulin.core.fields import PhoneField
 from mulin.core.gate import Viewer
-from mulin.core.groups.actions import edit_group
-from mulin.core.groups.models import Kind
-from mulin.core.groups.queries import units
-from mulin.core.pages import Request, page
-from mulin.core.places.actions import rename
+from mulin.core.groups.actions import update_group
+from mulin.core.groups.models import GroupKind
+from mulin.core.groups.queries import list_responsible_units
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.actions import rename_place
 from mulin.core.places.models import Place
-from mulin.core.places.queries import communities
+from mulin.core.places.queries import list_communities
 from mulin.core.workbench import Action, serve_action
 from mulin.project.checklist.pages import build_subject
 from mulin.project.checklist.progress import VERB, get_street
@@ -41,10 +41,10 @@ class PhonesForm(forms.Form):
             )
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def edit_phones(request: Request) -> HttpResponse:
     """Show or save the duty telephones."""
-    places = [get_street(request.viewer), *communities()]
+    places = [get_street(request.viewer), *list_communities()]
     action = Action(
         _("值班电话"),
         partial(_save_phones, places, request.viewer),
@@ -64,9 +64,11 @@ def _save_phones(places: Sequence[Place], by: Viewer, form: PhonesForm) -> None:
                 continue
             phone = form.cleaned_data[_name_field(place)]
             # An office or committee follows its place's number unless it has a different one of its own.
-            bodies = units().filter(place=place, kind__in=[Kind.OFFICE, Kind.COMMITTEE], phone__in=["", place.phone])
+            bodies = list_responsible_units().filter(
+                place=place, kind__in=[GroupKind.OFFICE, GroupKind.COMMITTEE], phone__in=["", place.phone]
+            )
             for body in bodies:
-                edit_group(
+                update_group(
                     group=body, name=body.name, name_en=body.name_en, phone=phone, hours=body.hours, by=by, now=now
                 )
-            rename(place=place, name=place.name, phone=phone, by=by, now=now)
+            rename_place(place=place, name=place.name, phone=phone, by=by, now=now)

@@ -10,11 +10,11 @@ from django.urls import reverse
 from django.utils import timezone
 
 from mulin.core.access.models import Login
-from mulin.core.access.viewers import viewer_of
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.core.places.queries import street
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import find_subdistrict
+from mulin.core.records.days import to_local_date
 from mulin.project.checklist.models import Setup
 from mulin.project.checklist.steps import list_steps
 
@@ -44,7 +44,7 @@ def manages_street(viewer: Viewer) -> bool:
 
 def get_street(viewer: Viewer) -> Place:
     """Return the sub-district if the viewer administers it; otherwise raise Http404."""
-    found = street()
+    found = find_subdistrict()
     if found is None or not viewer.can(VERB, found.path):
         raise Http404
     return found
@@ -55,7 +55,7 @@ def choose_landing(login: Login) -> str:
     if login.kind != Login.Kind.STAFF or not is_setting_up():
         return ""
     now = timezone.now()
-    viewer = viewer_of(login, today=local_day(now))
+    viewer = build_login_viewer(login, today=to_local_date(now))
     if not manages_street(viewer):
         return ""
     if all(step.done for step in list_steps(get_street(viewer), viewer, now)):

@@ -12,12 +12,11 @@ from mulin.apps.voice.actions.routes import add_route, end_route
 from mulin.apps.voice.models import Route
 from mulin.apps.voice.rules.routing import choose
 from mulin.core.gate import Viewer
-from mulin.core.groups.models import Group
-from mulin.core.groups.models import Kind as GroupKind
-from mulin.core.groups.queries import units
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.groups.queries import list_responsible_units
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import communities, community_path
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import get_community_path, list_communities
+from mulin.core.records.days import to_local_date
 
 SOURCE = gettext_noop("开通时选定的常用分工")  # also tells these routes from those that were added one by one
 FIRM, COMMITTEE, OFFICE = "firm", "committee", "office"
@@ -32,10 +31,10 @@ class RoutingTable:
     """Today's places, units and routes; a handler is FIRM, COMMITTEE or a sub-district unit's uuid."""
 
     def __init__(self, today: date) -> None:
-        self.homes = list(communities())
+        self.homes = list(list_communities())
         self._with_buildings = set(Place.objects.filter(kind=Kind.BUILDING).values_list("parent", flat=True).distinct())
         self._estates = list(Place.objects.filter(kind__in=[Kind.COMPOUND, Kind.HAMLET]).order_by("path"))
-        self._units = list(units().order_by("place_path", "name_key", "pk"))
+        self._units = list(list_responsible_units().order_by("place_path", "name_key", "pk"))
         self._committees = {unit.place_path: unit for unit in self._units if unit.kind == GroupKind.COMMITTEE}
         self.street_units = {
             str(unit.uuid): unit
@@ -48,7 +47,7 @@ class RoutingTable:
 
     def list_estates(self, home: Place) -> list[Place]:
         """Return the estates and hamlets of a community."""
-        return [estate for estate in self._estates if community_path(estate.path) == home.path]
+        return [estate for estate in self._estates if get_community_path(estate.path) == home.path]
 
     def list_served_places(self, home: Place) -> list[Place]:
         """List the places that can have a property firm: estates, and the community for buildings outside them."""
@@ -68,7 +67,7 @@ class RoutingTable:
             return max(named, key=lambda row: (len(row.place_path), row.pk)).unit
         here = [firm for firm in firms if firm.place_path == place.path]
         here = here or [
-            firm for firm in firms if firm.place_path == community_path(place.path) and place.kind != Kind.HAMLET
+            firm for firm in firms if firm.place_path == get_community_path(place.path) and place.kind != Kind.HAMLET
         ]
         return here[0] if len(here) == 1 and not self._usual else None
 
@@ -112,5 +111,5 @@ class RoutingTable:
                     end_route(route=row, by=by, now=now)
             for (place, category), unit in planned.items():
                 if (place, category) not in kept:
-                    day = local_day(now)
+                    day = to_local_date(now)
                     add_route(place=place, category=category, unit=unit, starts_on=day, source=SOURCE, by=by, now=now)

@@ -16,9 +16,9 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.routing import choose
 from mulin.core.groups.models import Group
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Kind, Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, serve_action
 from mulin.project.checklist.pages import PreviewedForm, Table, ask_for_communities, build_subject, show_preview
 from mulin.project.checklist.progress import VERB, get_street
@@ -72,11 +72,11 @@ def _label_place(place: Place, home: Place, table: RoutingTable) -> str:
     return _("%(name)s · 小区以外") % {"name": home.title} if table.list_estates(home) else home.title
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def offer_routes(request: Request) -> HttpResponse:
     """Propose the default routing table, preview its effect on each place, and save it."""
     by, now = request.viewer, timezone.now()
-    street, table = get_street(by), RoutingTable(local_day(now))
+    street, table = get_street(by), RoutingTable(to_local_date(now))
     if not table.homes:
         return ask_for_communities(request)
     if list_without_body(street, table.homes):

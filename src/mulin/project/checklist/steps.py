@@ -14,14 +14,14 @@ from mulin.apps.voice.models import Route, Voice
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import RoleGrant
 from mulin.core.gate import Viewer
-from mulin.core.groups.models import Kind as GroupKind
-from mulin.core.groups.queries import units
+from mulin.core.groups.models import GroupKind
+from mulin.core.groups.queries import list_responsible_units
 from mulin.core.jobs.models import Job, State
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import communities
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import list_communities
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Link
 from mulin.project.backup import status
 from mulin.project.backup.refusals import Unusable
@@ -45,7 +45,7 @@ class Step:
 
 def list_steps(street: Place, viewer: Viewer, now: datetime) -> list[Step]:
     """List the setup steps in dependency order, each with its progress."""
-    homes, today = list(communities()), local_day(now)
+    homes, today = list(list_communities()), to_local_date(now)
     return [
         _check_communities(homes),
         _check_staff(homes, viewer, today),
@@ -120,7 +120,7 @@ def _check_residents(homes: list[Place], viewer: Viewer) -> Step:
     people = present.count()
     kinds = dict(Place.objects.values_list("kind").annotate(count=Count("pk")).order_by())
     figures = {"people": people, "buildings": kinds.get(Kind.BUILDING, 0), "doors": kinds.get(Kind.DOOR, 0)}
-    empty = communities().exclude(Exists(present.filter(place_path__startswith=OuterRef("path")))) if homes else []
+    empty = list_communities().exclude(Exists(present.filter(place_path__startswith=OuterRef("path")))) if homes else []
     return Step(
         "residents",
         _("居民名单"),
@@ -134,13 +134,15 @@ def _check_residents(homes: list[Place], viewer: Viewer) -> Step:
 
 def list_without_body(street: Place, homes: Sequence[Place]) -> list[Place]:
     """List the sub-district if it has no office, and the communities that have no committee."""
-    bodies = set(units().filter(kind__in=[GroupKind.OFFICE, GroupKind.COMMITTEE]).values_list("kind", "place"))
+    bodies = set(
+        list_responsible_units().filter(kind__in=[GroupKind.OFFICE, GroupKind.COMMITTEE]).values_list("kind", "place")
+    )
     has_office = any(kind == GroupKind.OFFICE for kind, _place in bodies)
     return [*([] if has_office else [street]), *(one for one in homes if (GroupKind.COMMITTEE, one.pk) not in bodies)]
 
 
 def _check_units(street: Place, homes: list[Place]) -> Step:
-    count, without = units().count(), list_without_body(street, homes)
+    count, without = list_responsible_units().count(), list_without_body(street, homes)
     return Step(
         "units",
         _("承办单位"),
@@ -153,7 +155,7 @@ def _check_units(street: Place, homes: list[Place]) -> Step:
 
 
 def _check_routes(homes: list[Place], today: date) -> Step:
-    routes = Route.objects.filter(starts_on__lte=today, unit__in=units()).exclude(ends_on__lt=today)
+    routes = Route.objects.filter(starts_on__lte=today, unit__in=list_responsible_units()).exclude(ends_on__lt=today)
     paths = list(routes.values_list("place_path", flat=True))
     without = [one for one in homes if not any(one.path.startswith(path) for path in paths)]
     return Step(
@@ -205,7 +207,7 @@ def _check_backup() -> Step:
         _("现在备份一次，马上就知道备份做不做得成，不用等到出事那天。"),
         Link(_("备份"), reverse("checklist:backup")),
         done=is_filled,
-        found=_("最近一次：%(day)s") % {"day": short_day(local_day(made))} if made else "",
+        found=_("最近一次：%(day)s") % {"day": format_short_date(to_local_date(made))} if made else "",
         lacking=_("上一次备份没有做成，原因在“运行状态”里。") if last == State.FAILED else lacking,
     )
 

@@ -7,14 +7,14 @@ from collections.abc import Iterator
 
 from django.utils.translation import gettext as _
 
-from mulin.core.groups.models import Kind as GroupKind
-from mulin.core.groups.queries import units
-from mulin.core.places.codes import suggest_code
+from mulin.core.groups.models import GroupKind
+from mulin.core.groups.queries import list_responsible_units
+from mulin.core.places.codes import suggest_place_code
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.refusals import Refusal
-from mulin.core.typed import plain
+from mulin.core.typed import normalize_input
 from mulin.project.checklist.steps import list_without_body
 from mulin.project.imports.atlas import Atlas
 from mulin.project.imports.logins import UNIT, is_role, role_names
@@ -42,7 +42,7 @@ def split_line(line: str) -> tuple[list[str], str]:
     >>> split_line("2、桂花社区，电话：0571-8800 1234")
     (['桂花社区'], '0571-8800 1234')
     """
-    text = _NUMBERING.sub("", plain(line))
+    text = _NUMBERING.sub("", normalize_input(line))
     phones = [found for found in _PHONE.finditer(text) if not text[: found.start()][-1:].encode().isalpha()]
     if len(phones) > 1:
         raise Refusal(_("一行只写一个电话。"))
@@ -59,7 +59,7 @@ class LineReader:
         self._street, self._atlas = street, Atlas(doors=False)
         self._homes = [place for place in self._atlas.by_path.values() if place.kind in COMMUNITIES]
         self._codes = {place.name_key: place.code for place in self._homes}
-        self._units = {unit.name_key for unit in units()}
+        self._units = {unit.name_key for unit in list_responsible_units()}
 
     def parse_community_line(self, line: str) -> Iterator[Cells]:
         """Parse a line with one community's name, optional code and phone number, or with several names."""
@@ -81,13 +81,13 @@ class LineReader:
             }
 
     def _choose_community_code(self, name: str, typed: str) -> str:
-        key = name_key(name)
+        key = build_name_key(name)
         known = self._codes.get(key)
         if known and typed and typed != known:
             raise Refusal(_("%(name)s已经有了，代号是 %(code)s，不能改。") % {"name": name, "code": known})
         if not known and typed in self._codes.values():
             raise Refusal(_("代号 %(code)s 已经有别的社区在用。") % {"code": typed})
-        self._codes[key] = known or typed or suggest_code(name, {self._street.code, *self._codes.values()})
+        self._codes[key] = known or typed or suggest_place_code(name, {self._street.code, *self._codes.values()})
         return self._codes[key]
 
     def parse_staff_line(self, line: str) -> Iterator[Cells]:
@@ -111,7 +111,7 @@ class LineReader:
     def _classify_staff_word(self, word: str) -> str:
         if self._atlas.find_place_by_name(word, (Kind.STREET, *COMMUNITIES)) or word in {"街道", "全街道"}:
             return "community"
-        if name_key(word) in self._units:
+        if build_name_key(word) in self._units:
             return "group"
         if _USERNAME.fullmatch(word):
             return "username"

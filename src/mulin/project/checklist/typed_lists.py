@@ -19,8 +19,8 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import communities
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import list_communities
 from mulin.core.refusals import Refusal
 from mulin.core.workbench import Action, Link, serve_action
 from mulin.project.checklist.pages import PreviewedForm, Table, ask_for_communities, build_subject, show_preview
@@ -66,7 +66,7 @@ class LinesForm(PreviewedForm):
         )
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def add_communities(request: Request) -> HttpResponse:
     """Add communities and villages."""
     reader = LineReader(get_street(request.viewer))
@@ -83,11 +83,11 @@ def add_communities(request: Request) -> HttpResponse:
     return _serve(request, typed, reader)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def add_staff(request: Request) -> HttpResponse:
     """Create staff accounts from typed lines, then redirect to printing their initial passwords."""
     reader = LineReader(get_street(request.viewer))
-    if not communities().exists():
+    if not list_communities().exists():
         return ask_for_communities(request)
     typed = TypedList(
         KINDS["logins"],
@@ -103,11 +103,11 @@ def add_staff(request: Request) -> HttpResponse:
     return _serve(request, typed, reader)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def add_units(request: Request) -> HttpResponse:
     """Add units from typed lines, along with any missing sub-district office and committees."""
     reader = LineReader(get_street(request.viewer))
-    if not communities().exists():
+    if not list_communities().exists():
         return ask_for_communities(request)
     typed = TypedList(
         KINDS["units"],

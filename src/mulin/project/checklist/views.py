@@ -13,10 +13,10 @@ from django.utils.translation import gettext as _
 
 from mulin.core import jobs
 from mulin.core.access.actions import grant_role
-from mulin.core.access.forms import OnceForm
+from mulin.core.access.forms import IdempotentForm
 from mulin.core.access.models import Login
 from mulin.core.jobs.models import Job, State
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
 from mulin.project.backup import status
 from mulin.project.backup.refusals import Unusable
@@ -28,7 +28,7 @@ from mulin.project.checklist.steps import find_last_backup, list_steps
 AS_OFFICE = ("imports:people", "voice:intake")
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def show_steps(request: Request) -> HttpResponse:
     """Show every setup step with its progress."""
     street = get_street(request.viewer)
@@ -43,7 +43,7 @@ def show_steps(request: Request) -> HttpResponse:
     return render(request, "checklist/steps.html", context)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def join_office(request: Request) -> HttpResponse:
     """Let the administrator take the office role, then redirect to the step that needs it."""
     by, then = request.viewer, request.GET.get("then", "")
@@ -51,7 +51,7 @@ def join_office(request: Request) -> HttpResponse:
     if by.can("office.see", street.path):
         return redirect(onward)
 
-    def grant_office_role(form: OnceForm) -> str:
+    def grant_office_role(form: IdempotentForm) -> str:
         login = cast("Login", request.user)
         grant_role(login, role="office", place=street, by=by, now=timezone.now(), key=form.cleaned_data["key"])
         return onward
@@ -59,7 +59,7 @@ def join_office(request: Request) -> HttpResponse:
     action = Action(
         _("兼任街道办"),
         grant_office_role,
-        OnceForm,
+        IdempotentForm,
         intro="checklist/office.html",
         note=_("立即生效，并记入公开台账。开通完了，可以在“账号与权限”里收回。"),
         button=_("由我兼任，继续"),
@@ -68,18 +68,18 @@ def join_office(request: Request) -> HttpResponse:
     return serve_action(request, build_subject(), action)
 
 
-@page(verb="system.run", post=True)
+@declare_page_access(verb="system.run", post=True)
 def make_backup(request: Request) -> HttpResponse:
     """Queue a backup job and redirect to its progress page."""
     by = request.viewer
     if not by.can("system.run", get_street(by).path):
         raise Http404
 
-    def queue_backup_job(form: OnceForm) -> str:
+    def queue_backup_job(form: IdempotentForm) -> str:
         key = f"{BACKUP}:{form.cleaned_data['key']}"
         with transaction.atomic():
             unfinished = Job.objects.filter(kind=BACKUP, asked_by=by.ref).exclude(state__in=[State.DONE, State.FAILED])
-            job = unfinished.first() or jobs.ask(BACKUP, by=by, now=timezone.now(), key=key)
+            job = unfinished.first() or jobs.enqueue_job(BACKUP, by=by, now=timezone.now(), key=key)
         return reverse("jobs:progress", args=[job.uuid])
 
     try:
@@ -89,7 +89,7 @@ def make_backup(request: Request) -> HttpResponse:
     action = Action(
         _("现在备份"),
         queue_backup_job,
-        OnceForm,
+        IdempotentForm,
         intro="checklist/backup.html",
         note=_("备份在后台做，大家可以照常用。"),
         success="",
@@ -97,7 +97,7 @@ def make_backup(request: Request) -> HttpResponse:
     return serve_action(request, build_subject(plan=plan, unreadable=unreadable, last=find_last_backup()), action)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def put_away(request: Request) -> HttpResponse:
     """Stop using the checklist as the landing page, although steps are left."""
     get_street(request.viewer)

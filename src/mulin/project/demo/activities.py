@@ -14,12 +14,12 @@ from mulin.apps.culture.actions import dates, places, planning, rolls, signing
 from mulin.apps.culture.actions.planning import Seats, When, Words
 from mulin.apps.culture.models import Activity, SignUp
 from mulin.apps.culture.rules.money import KINDS
-from mulin.core.people.guests import Guest
+from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.records import money
-from mulin.core.records.days import ZONE, midnight
-from mulin.core.records.writing import writing
+from mulin.core.records.days import ZONE, start_of_day
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 from mulin.project.demo import stories
 from mulin.project.demo.schedule import YEAR, day_of
@@ -27,7 +27,7 @@ from mulin.project.demo.telling import Stage
 
 Play = Iterator[datetime]
 HOME, READING_ROOM, PARK = "GH", "桂花图书室", "桂花小游园"
-GUEST = Guest("欧阳惠芬", "000-9000-0001")
+GUEST = GuestDetails("欧阳惠芬", "000-9000-0001")
 FEWEST = 12  # old neighbours; a demo with fewer has no classes
 PHONE = "从接电话、发语音学到挂号、打车。带上自己的手机和老花镜，学不会可以一遍一遍问。"
 # Community, days from today to its second lesson, hour, title and description.
@@ -60,7 +60,7 @@ class Neighbourhood:
 
     def get_demo_datetime(self, day: int, hour: float = 0) -> datetime:
         """Return the datetime of an hour on a numbered day of the demo year."""
-        return midnight(day_of(self.stage.today, day)) + timedelta(hours=hour)
+        return start_of_day(day_of(self.stage.today, day)) + timedelta(hours=hour)
 
     def build_action_kwargs(self, row: Activity, now: datetime) -> dict[str, Any]:
         """Return the keyword arguments common to all activity actions, and count one more action."""
@@ -172,7 +172,7 @@ class Neighbourhood:
     ) -> None:
         """Record an activity's planned or actual sums from rows of (kind, text, planned, actual) in yuan."""
         sums = [
-            money.Sum(
+            money.MoneyLineInput(
                 kind,
                 100 * (plan if planned else real),
                 now.astimezone(ZONE).date(),
@@ -221,7 +221,7 @@ class Neighbourhood:
         )
         days = [self.build_session(first + n, 9, 17, PARK) for n in range(3)]
         whole, items = self.announce_activity("festival", words, days, now, leader=self.holder), []
-        with writing(by=self.worker, now=now):
+        with write_to_register(by=self.worker, now=now):
             for day, kind, title, starts, ends, spot, wanted, needs in plan["items"]:
                 hours = [(clock := time.fromisoformat(one)).hour + clock.minute / 60 for one in (starts, ends)]
                 when = self.build_session(first + day, hours[0], hours[1], PARK, wanted, spot=spot)
@@ -234,7 +234,7 @@ class Neighbourhood:
             row.pk: self.assign_helpers(row, 1, wanted - (wanted > 2), now) for _day, wanted, row in items if wanted
         }
         yield (now := self.get_demo_datetime(first, 18))
-        with writing(by=self.worker, now=now):
+        with write_to_register(by=self.worker, now=now):
             for row in (row for day, _wanted, row in items if day == 0):
                 guests = self.chance.randint(18, 70)
                 rolls.take(order=1, came=helping.get(row.pk, ()), guests=guests, **self.build_action_kwargs(row, now))

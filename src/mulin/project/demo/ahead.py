@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 
 from mulin.core.meetings import actions as meetings
-from mulin.core.records.days import midnight
+from mulin.core.records.days import start_of_day
 from mulin.project.demo.gathering import EVENING, Gathering, neighbours
 from mulin.project.demo.telling import Stage, number_of
 
@@ -23,13 +23,15 @@ MONEY = (
 
 def today(stage: Stage) -> Iterator[datetime]:
     """Seed a council meeting at 9:30 today, announced in time and open for check-in."""
-    council = Gathering(stage, "GH", midnight(stage.today) + timedelta(hours=9, minutes=30))
+    council = Gathering(stage, "GH", start_of_day(stage.today) + timedelta(hours=9, minutes=30))
     yield (now := council.begins - timedelta(days=4, hours=-1))
     council.create_meeting("council", "八千元零修费，先修哪一样", now)
     with council.batch_writes(now):
-        meetings.add_item(number=council.number, title="八千元先修哪一样", purpose="decide", by=council.by, now=now)
+        meetings.add_agenda_item(
+            number=council.number, title="八千元先修哪一样", purpose="decide", by=council.by, now=now
+        )
         council.add_agenda_items([number_of("locker-beep")], "hear", now)
-        meetings.send_material(number=council.number, order=1, text=MONEY, by=council.by, now=now)
+        meetings.publish_item_material(number=council.number, order=1, text=MONEY, by=council.by, now=now)
         council.add_to_roll(neighbours(stage, "GH", MEMBERS, "small repairs"), "member", now)
         council.invite_units(["GH:property"], [], now)
         council.announce_meeting(
@@ -42,11 +44,11 @@ def today(stage: Stage) -> Iterator[datetime]:
 
 def soon(stage: Stage) -> Iterator[datetime]:
     """Seed a discussion meeting four days from now whose notice was posted yesterday."""
-    talk = Gathering(stage, "YX", midnight(stage.today) + timedelta(days=4) + EVENING)
+    talk = Gathering(stage, "YX", start_of_day(stage.today) + timedelta(days=4) + EVENING)
     yield (now := talk.begins - timedelta(days=5, hours=3))
     talk.create_meeting("talk", "年三十的锣鼓，敲到几点", now)
     with talk.batch_writes(now):
-        meetings.add_item(
+        meetings.add_agenda_item(
             number=talk.number, title="守岁的和早睡的，各让一步在哪里", purpose="hear", by=talk.by, now=now
         )
         talk.announce_meeting(

@@ -18,7 +18,7 @@ from mulin.apps.press.rules import notation
 from mulin.core.gate import Viewer
 from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.people.models import Person, Purpose
-from mulin.core.records.days import midnight
+from mulin.core.records.days import start_of_day
 from mulin.project.demo import stories
 from mulin.project.demo.pictures import photo
 from mulin.project.demo.schedule import day_of
@@ -108,7 +108,7 @@ class Written:
 
     def seed_article(self) -> Iterator[datetime]:
         """Write the article in the afternoon, review it the next morning, then apply any later changes."""
-        now, step = midnight(self.day) - timedelta(days=1) + WRITTEN, self.raw.get("step", "")
+        now, step = start_of_day(self.day) - timedelta(days=1) + WRITTEN, self.raw.get("step", "")
         yield now
         right, wrong = self.raw.get("before", ("", ""))
         first = self.said(text=self.raw["text"].replace(right, wrong)) if right else self.said()
@@ -118,7 +118,7 @@ class Written:
         self.stage.done += 2
         if step == "review":
             return
-        now = midnight(self.day) + LOOKED_AT
+        now = start_of_day(self.day) + LOOKED_AT
         yield now
         self.stage.done += 1
         if step == "draft":

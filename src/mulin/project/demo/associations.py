@@ -21,8 +21,8 @@ from mulin.apps.voice.actions import intake
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.records import money
-from mulin.core.records.days import local_day, midnight
-from mulin.core.records.writing import writing
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.records.writing import write_to_register
 from mulin.project.demo import stories
 from mulin.project.demo.schedule import YEAR, day_of
 from mulin.project.demo.telling import Stage
@@ -59,7 +59,7 @@ def _grown(stage: Stage) -> dict[str, list[Person]]:
 
 def arrange(stage: Stage, communities: set[str], now: datetime) -> None:
     """Create the associations with backdated filings; those with too few members stay unfiled."""
-    with writing(by=SYSTEM, now=now):
+    with write_to_register(by=SYSTEM, now=now):
         _enter(stage, communities, now)
 
 
@@ -89,7 +89,7 @@ def _enter(stage: Stage, communities: set[str], now: datetime) -> None:
             if name not in IDEAS and len(members) >= terms.members:
                 associations.file(
                     number=row.number, step=step, papers=terms.papers, fen=terms.fen, code=CREDIT_CODE,
-                    on=local_day(now) - timedelta(days=chance.randint(60, 2500)), by=office, now=now,
+                    on=to_local_date(now) - timedelta(days=chance.randint(60, 2500)), by=office, now=now,
                 )  # fmt: skip
             stage.done += 2
 
@@ -99,19 +99,22 @@ def _year(stage: Stage) -> Play:
     office = stage.cast.get_office_member(2)
     rows = {row.group.name: row for row in queries.rows().filter(group__name__in=[*SPENT, ASLEEP, *IDEAS])}
     spending = [(rows[name], *bought) for name, bought in SPENT.items() if name in rows]
-    yield (now := midnight(day_of(stage.today, 120)) + TEN)
-    day = local_day(now)
-    sums = [(row.thread, money.Sum("grant", 1000_00, day, True, "街道的社团扶持金")) for row, _what, _fen in spending]
-    sums += [(row.thread, money.Sum("goods", fen, day, False, what)) for row, what, fen in spending]
-    money.record_all(sums, by=office, now=now)
-    yield (now := midnight(day_of(stage.today, 280)) + TEN)
+    yield (now := start_of_day(day_of(stage.today, 120)) + TEN)
+    day = to_local_date(now)
+    sums = [
+        (row.thread, money.MoneyLineInput("grant", 1000_00, day, True, "街道的社团扶持金"))
+        for row, _what, _fen in spending
+    ]
+    sums += [(row.thread, money.MoneyLineInput("goods", fen, day, False, what)) for row, what, fen in spending]
+    money.record_money_for_threads(sums, by=office, now=now)
+    yield (now := start_of_day(day_of(stage.today, 280)) + TEN)
     if ASLEEP in rows and rows[ASLEEP].state == filing.FILED:
         why = "拉琴的师傅去外地带孙子了，开春再排。"
         associations.stop(number=rows[ASLEEP].number, why=why, for_good=False, by=office, now=now)
-    yield (now := midnight(day_of(stage.today, YEAR - 1)) + timedelta(hours=16))
-    with writing(by=office, now=now):
+    yield (now := start_of_day(day_of(stage.today, YEAR - 1)) + timedelta(hours=16))
+    with write_to_register(by=office, now=now):
         for row, _what, _fen in spending:
-            associations.post(number=row.number, year=local_day(now).year, by=office, now=now)
+            associations.post(number=row.number, year=to_local_date(now).year, by=office, now=now)
     for name in IDEAS.keys() & rows.keys():
         if queries.members(rows[name]).count() >= filing.USUAL[filing.FILED].members:
             associations.apply(number=rows[name].number, by=stage.cast.get_worker("HB", 0), now=now)
@@ -123,7 +126,7 @@ def _practice(stage: Stage) -> Play:
     if (row := queries.rows().filter(group__name=CHOIR).first()) is None:
         return
     first = stage.today - timedelta(days=(stage.today.weekday() - 2) % 7 + 1 + 49)
-    mornings = [midnight(first + timedelta(weeks=week)) + timedelta(hours=9) for week in range(12)]
+    mornings = [start_of_day(first + timedelta(weeks=week)) + timedelta(hours=9) for week in range(12)]
     worker, chance = stage.cast.get_worker("GH", 1), random.Random(CHOIR)  # noqa: S311
     yield (now := mornings[0] - timedelta(days=5))
     when = [planning.When(one, one + timedelta(minutes=90), None, "社区活动室", 0) for one in mornings]
@@ -142,7 +145,7 @@ def _practice(stage: Stage) -> Play:
 def _january(stage: Stage) -> Play:
     """Publish last year's accounts on 1 January for every association that must publish them."""
     year = stage.today.year
-    yield (now := midnight(date(year, 1, 1)) + timedelta(hours=7))
+    yield (now := start_of_day(date(year, 1, 1)) + timedelta(hours=7))
     owing = Association.objects.filter(queries.owing(year - 1)).order_by("pk")
     for number in owing.values_list("thread__number", flat=True):
         associations.post(number=number, year=year - 1, by=stage.cast.get_office_member(2), now=now)
@@ -152,12 +155,12 @@ def _january(stage: Stage) -> Play:
 def _lessons(stage: Stage) -> Play:
     writer = stage.cast.get_office_member(1)
     for raw in sorted(_file()["lesson"], key=lambda one: one["day"]):
-        yield (now := midnight(day_of(stage.today, raw["day"])) + TEN)
+        yield (now := start_of_day(day_of(stage.today, raw["day"])) + TEN)
         course = (
             Activity.objects.filter(title__startswith=raw["course"]).order_by("pk").last() if "course" in raw else None
         )
         words = lessons.Words(raw["title"], raw["text"], raw["teacher"], course)
-        with writing(by=writer, now=now):
+        with write_to_register(by=writer, now=now):
             number = lessons.begin(words=words, place=stage.ground.street, by=writer, now=now).number
             lessons.send(number=number, by=writer, now=now)
             lessons.publish(number=number, by=stage.cast.get_office_member(0), now=now)
@@ -167,7 +170,7 @@ def _lessons(stage: Stage) -> Play:
 def _praise(stage: Stage, raw: dict[str, Any]) -> Play:
     code = raw["community"]
     worker, (speaker, *_others, person) = stage.cast.get_worker(code, 0), _grown(stage)[code]
-    yield (now := midnight(day_of(stage.today, raw["day"])) + TEN)
+    yield (now := start_of_day(day_of(stage.today, raw["day"])) + TEN)
     slip = intake.record(
         words=raw["words"], kind="praise", channel="counter", place=speaker.place,
         speaker=intake.Speaker(person=speaker), by=worker, now=now,

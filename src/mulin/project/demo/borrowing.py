@@ -17,15 +17,15 @@ from mulin.apps.sharing.models import Copy, Item, Kind, Loan, Station
 from mulin.apps.sharing.personal_data import DAYS
 from mulin.apps.sharing.rules.terms import holding
 from mulin.apps.timebank.actions import offering
-from mulin.core.access.actions.cards import issue_card, resident_login
+from mulin.core.access.actions.cards import get_or_create_resident_login, issue_neighbour_card
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.actions import appoint, found_group
+from mulin.core.groups.actions import appoint_to_office, create_group
 from mulin.core.groups.models import Group
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.places.open_days import OpenDays
-from mulin.core.places.queries import community_path
-from mulin.core.records.days import end_of, local_day, midnight
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 from mulin.project.demo.names import MEN, Names
 from mulin.project.demo.schedule import day_of
 from mulin.project.demo.telling import Stage
@@ -86,14 +86,14 @@ class Lending:
     def _create_keeper_team(self, now: datetime) -> Group:
         """Create the team that runs the 竹湾 reading room, led by a retired resident with a login."""
         place, men = self.stage.ground.communities["ZW"], MEN[1950].split()
-        group = found_group(key=KEEPERS, kind="team", name="竹湾书屋管理小组", place=place, by=SYSTEM, now=now)
+        group = create_group(key=KEEPERS, kind="team", name="竹湾书屋管理小组", place=place, by=SYSTEM, now=now)
         retired = [
             one for one in self.adults.get("ZW", []) if one.name[1:] in men and (one.birth_year or 0) < now.year - 62
         ]
         person = retired[0] if retired else self.pick_adult("ZW")
-        appoint(group=group, title="组长", person=person, starts_on=local_day(now), by=SYSTEM, now=now)
-        issue_card(person, by=SYSTEM, now=now, pin=KEEPER_PIN)
-        resident_login(person, now=now)
+        appoint_to_office(group=group, title="组长", person=person, starts_on=to_local_date(now), by=SYSTEM, now=now)
+        issue_neighbour_card(person, by=SYSTEM, now=now, pin=KEEPER_PIN)
+        get_or_create_resident_login(person, now=now)
         return group
 
     def build_book_lines(self) -> list[Line]:
@@ -133,13 +133,13 @@ class Lending:
             person = self.pick_adult(code if self.chance.random() < 0.5 else self.chance.choice(across))
             out = now - self.chance.randint(25, 340) * DAY + timedelta(hours=7)
             back = out + self.chance.randint(5, 22) * DAY if copy.item.is_book else out + timedelta(hours=5)
-            loan = _out(copy, person, out, local_day(back))
+            loan = _out(copy, person, out, to_local_date(back))
             loan.state, loan.closed_at, loan.person = Loan.State.BACK, back, person if now - back < DAYS * DAY else None
             if not copy.item.is_book:
-                loan.starts_at, loan.ends_at = out, end_of(loan.due_on)
+                loan.starts_at, loan.ends_at = out, end_of_day(loan.due_on)
                 if turn % 9 == 4:
                     loan.state, loan.why, loan.copy, loan.out_at = Loan.State.MISSED, Loan.Why.TAKEN, None, None
-                    loan.to_path = community_path(self.pick_adult("LJ").place_path)
+                    loan.to_path = get_community_path(self.pick_adult("LJ").place_path)
             rows.append(loan)
         Loan.objects.bulk_create(rows)
 
@@ -151,7 +151,7 @@ class Lending:
         for turn, copy in enumerate(books[:OUT]):
             person = hers if turn in (3, 5) else self.pick_adult(copy.place_path.split("/")[1])
             at = now - (41 - turn if turn % 3 == 1 else 2 + turn // 2) * DAY + timedelta(hours=7)
-            last = usual.compute_last_day(local_day(at))
+            last = usual.compute_last_day(to_local_date(at))
             rows.append(_out(copy, person, at, open_days.find_next_open_day(copy.station.facility, last) or last))
         Loan.objects.bulk_create(rows)
         village = next(one for one in books[OUT:] if one.station == self.stations["ZW"])
@@ -200,9 +200,9 @@ def live(stage: Stage, communities: set[str]) -> Iterator[datetime]:
     if not {"GH", "ZW"} <= communities:
         return
     town = Lending(stage)
-    yield (now := midnight(day_of(stage.today, OPENED)) + timedelta(hours=9))
+    yield (now := start_of_day(day_of(stage.today, OPENED)) + timedelta(hours=9))
     town.open_stations(now)
     books = town.build_book_lines()
     _items, copies = cataloguing.add_many(lines=[*books[NEW:], *town.build_equipment_lines()], by=SYSTEM, now=now)
-    yield (now := midnight(stage.today) + timedelta(hours=7))
+    yield (now := start_of_day(stage.today) + timedelta(hours=7))
     town.seed_current_state(copies, books[:NEW], now)

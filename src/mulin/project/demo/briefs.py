@@ -9,7 +9,7 @@ from mulin.apps.reports.actions import brief
 from mulin.apps.reports.actions.brief import Asking
 from mulin.apps.voice.models import Matter
 from mulin.core.gate import Viewer
-from mulin.core.records.days import local_day, midnight
+from mulin.core.records.days import start_of_day, to_local_date
 from mulin.project.demo.cast import DEPUTY
 from mulin.project.demo.schedule import day_of
 from mulin.project.demo.telling import Stage
@@ -32,7 +32,7 @@ ANSWER = "来件收到。其中三个小区已经列入明年的改造计划，�
 
 
 def _at(stage: Stage, day: int, minutes: int) -> datetime:
-    return midnight(day_of(stage.today, day)) + timedelta(minutes=minutes)
+    return start_of_day(day_of(stage.today, day)) + timedelta(minutes=minutes)
 
 
 def _published(stage: Stage, asking: Asking, by: Viewer, now: datetime) -> str:
@@ -57,7 +57,7 @@ def live(stage: Stage) -> Iterator[datetime]:
     if number:
         now = _at(stage, 318, 640)
         yield now
-        brief.answer(number=number, text=ANSWER, on=local_day(now), by=deputy, now=now)
+        brief.answer(number=number, text=ANSWER, on=to_local_date(now), by=deputy, now=now)
         stage.done += 1
     now = _at(stage, 355, 630)
     yield now

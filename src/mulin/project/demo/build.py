@@ -17,7 +17,7 @@ from django.db import connection, connections
 
 from mulin.core.places.models import Place
 from mulin.core.records import checks, idempotency
-from mulin.core.records.days import midnight
+from mulin.core.records.days import start_of_day
 from mulin.core.records.models import Once
 from mulin.project.collecting import seldom_collecting
 from mulin.project.demo import (
@@ -158,15 +158,15 @@ def fill(options: Options, *, progress: Progress = _quiet) -> Built:
 
         year.live(stage, chosen, progress=nightly)
         built = Built(options.today, options.seed, sum(len(home) for home in households), stage.done)
-        now = midnight(options.today) + year.MORNING
+        now = start_of_day(options.today) + year.MORNING
         particulars.insert(stage, seed=options.seed, now=now)
         grids.add_grids_and_lists(stage, now)
         sheets.arrange(stage, now)
-        idempotency.claim(MARK, now=now)
-        idempotency.settle(MARK, built.text)
+        idempotency.claim_form_token(MARK, now=now)
+        idempotency.store_form_token_result(MARK, built.text)
     if options.verify:
         progress("核对台账 · verifying", 94)
-        if wrong := list(checks.findings()):
+        if wrong := list(checks.run_integrity_checks()):
             raise DemoIsWrong("\n".join(f"{finding.where}: {finding.what}" for finding in wrong[:20]))
     progress("好了 · done", 100)
     return built

@@ -9,11 +9,11 @@ from django.contrib.auth.hashers import make_password
 
 from mulin.core.access.actions import create_staff_login, create_unit_login, grant_role
 from mulin.core.access.models import Login
-from mulin.core.access.viewers import viewer_of
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.models import Group, Kind
+from mulin.core.groups.models import Group, GroupKind
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.project.demo.neighbourhood import Ground
 from mulin.project.demo.units import OFFICE
 
@@ -80,9 +80,9 @@ class Cast:
 
     def get_unit_responder(self, group: Group, turn: int) -> Viewer:
         """Return the staff member who answers for a group: its own staff, a worker or an office member."""
-        if group.kind == Kind.COMMITTEE:
+        if group.kind == GroupKind.COMMITTEE:
             return self.get_worker(group.key.partition(":")[0], turn)
-        if group.kind == Kind.OFFICE:
+        if group.kind == GroupKind.OFFICE:
             return self.get_office_member(turn)
         return self.viewers[unit_username(group.key)]
 
@@ -96,7 +96,7 @@ def hire(ground: Ground, groups: dict[str, Group], *, now: datetime) -> Cast:
         by = cast.viewers.get(STEWARD, SYSTEM)
         login = create_staff_login(username=username, display_name=name, place=place, by=by, now=now)
         grant_role(login, role=role, place=place, by=by, now=now)
-        cast.viewers[username] = viewer_of(login, today=local_day(now))
+        cast.viewers[username] = build_login_viewer(login, today=to_local_date(now))
 
     open_staff(STEWARD, "管家老齐", "steward", street)
     for username, name in zip(OFFICE_LOGINS, OFFICE_NAMES, strict=True):
@@ -109,12 +109,12 @@ def hire(ground: Ground, groups: dict[str, Group], *, now: datetime) -> Cast:
         for username, name in zip((f"{low}-worker", f"{low}-worker2"), names[1:], strict=False):
             open_staff(username, name, "worker", place)
     for key, group in groups.items():
-        if key == OFFICE or group.kind == Kind.COMMITTEE:
+        if key == OFFICE or group.kind == GroupKind.COMMITTEE:
             continue
         name = name_of(key)
         username = unit_username(key)
         login = create_unit_login(username=username, display_name=name, group=group, by=cast.viewers[STEWARD], now=now)
-        cast.viewers[username] = viewer_of(login, today=local_day(now))
+        cast.viewers[username] = build_login_viewer(login, today=to_local_date(now))
     # The password is hashed once and shared by every staff and unit login.
     Login.objects.exclude(kind=Login.Kind.RESIDENT).update(password=make_password(PASSWORD))
     return cast

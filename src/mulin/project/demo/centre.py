@@ -11,11 +11,11 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 
 from mulin.apps.deliberation import actions as room
-from mulin.core.groups.queries import officers
+from mulin.core.groups.queries import list_office_holders
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.actions import Coming
-from mulin.core.meetings.rules import Count
-from mulin.core.records.days import local_day, midnight
+from mulin.core.meetings.actions import SignInLine
+from mulin.core.meetings.rules import ChannelCount
+from mulin.core.records.days import start_of_day, to_local_date
 from mulin.project.demo.gathering import NEXT_MORNING, WALL, Gathering, evening, neighbours
 from mulin.project.demo.schedule import day_of
 from mulin.project.demo.telling import Stage, number_of
@@ -54,7 +54,7 @@ def _talk(stage: Stage) -> Iterator[datetime]:
         talk.add_agenda_items([number_of(STORY)], "hear", now)
         talk.announce_meeting("香樟家园党员活动室", "这一个月您在楼里听见了什么，请原样带来。讲不完的，写在纸上。", now)
     yield (now := talk.begins - timedelta(minutes=6))
-    seats = talk.enter_sign_in_sheet([Coming(person=person, capacity="party") for person in members], now)
+    seats = talk.enter_sign_in_sheet([SignInLine(person=person, capacity="party") for person in members], now)
     yield (now := talk.begins)
     talk.open_meeting_session(now)
     yield (now := now + timedelta(minutes=7))
@@ -81,8 +81,8 @@ def _decided(stage: Stage, council: Gathering) -> Iterator[datetime]:
     with council.batch_writes(now):
         council.add_agenda_items([number_of(STORY)], "decide", now)
         council.add_to_roll(members, "party", now)
-        leaders = list(officers(stage.cast.groups[OFFICE], local_day(now)))
-        asked = [meetings.invite(number=number, office=office, by=by, now=now) for office in leaders]
+        leaders = list(list_office_holders(stage.cast.groups[OFFICE], to_local_date(now)))
+        asked = [meetings.invite_to_meeting(number=number, office=office, by=by, now=now) for office in leaders]
         council.announce_meeting(
             "香樟家园党员活动室", "能定这件事的人都请到了，一个一个写着名字。今晚要有一个结果。", now
         )
@@ -91,9 +91,12 @@ def _decided(stage: Stage, council: Gathering) -> Iterator[datetime]:
         for row in asked:
             meetings.answer_invitation(number=number, invited=row.uuid, answer="comes", by=by, now=now)
     yield (now := council.begins - timedelta(minutes=8))
-    lines = [*(Coming(person=person) for person in members[:CAME]), *(Coming(office=office) for office in leaders)]
+    lines = [
+        *(SignInLine(person=person) for person in members[:CAME]),
+        *(SignInLine(office=office) for office in leaders),
+    ]
     seats = council.enter_sign_in_sheet(lines, now)
-    meetings.take_chair(number=number, seat=seats[-1], by=by, now=now)
+    meetings.record_meeting_chair(number=number, seat=seats[-1], by=by, now=now)
     yield (now := council.begins)
     council.open_meeting_session(now)
     yield (now := now + timedelta(minutes=10))
@@ -106,20 +109,20 @@ def _decided(stage: Stage, council: Gathering) -> Iterator[datetime]:
     yield (now := now + timedelta(minutes=8))
     with council.batch_writes(now):
         room.close_debate(number=number, motion=motion, by=by, now=now)
-        room.count(number=number, motion=motion, counts=[Count("hand", 19, 1, 1)], by=by, now=now)
+        room.count(number=number, motion=motion, counts=[ChannelCount("hand", 19, 1, 1)], by=by, now=now)
         council.record_item_outcome(1, "定了：建一处服务中心，列入明年的计划。材料哪天报、谁来报，写在决议里。", now)
         council.close_meeting(now + timedelta(minutes=2))
     stage.done += 2 * len(leaders) + 5
-    yield (now := midnight(day_of(stage.today, POSTED)) + timedelta(hours=10))
+    yield (now := start_of_day(day_of(stage.today, POSTED)) + timedelta(hours=10))
     resolved = room.resolve(number=number, motion=motion, by=by, now=now)
     resolution = resolved.thread.number
     due = day_of(stage.today, IN_FORCE + DAYS)
     room.set_duty(number=resolution, owner=stage.cast.groups[OFFICE], what=WHAT, due=due, by=by, now=now)
     room.post(number=resolution, where=WALL, by=by, now=now)
     council.post_drafted_minutes(now)
-    yield (now := midnight(day_of(stage.today, IN_FORCE)) + timedelta(hours=10))
+    yield (now := start_of_day(day_of(stage.today, IN_FORCE)) + timedelta(hours=10))
     room.put_in_force(number=resolution, by=by, now=now)
-    yield (now := midnight(day_of(stage.today, APPROVED)) + timedelta(hours=15))
+    yield (now := start_of_day(day_of(stage.today, APPROVED)) + timedelta(hours=15))
     duty = resolved.duties.get().uuid
     text = "立项批了，批文和图纸贴在社区门口；招标的日子定了另贴。"
     room.finish_duty(number=resolution, duty=duty, text=text, by=by, now=now)

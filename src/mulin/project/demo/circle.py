@@ -13,9 +13,9 @@ from mulin.apps.nearby.actions import coming, errands, facilities, marks, report
 from mulin.apps.nearby.actions.facilities import Facts
 from mulin.apps.nearby.rules.rooms import FIRST, MAY, ROOMS, WANTED, Centre
 from mulin.apps.nearby.rules.siting import Question
-from mulin.core.gate import PASSER_BY
+from mulin.core.gate import ANONYMOUS
 from mulin.core.places.models import Facility
-from mulin.core.records.days import local_day, midnight
+from mulin.core.records.days import start_of_day, to_local_date
 from mulin.project.demo.layout import inside_of, lat_e7, lon_e7
 from mulin.project.demo.schedule import day_of
 from mulin.project.demo.streets import north_gates
@@ -127,7 +127,7 @@ class Year:
             hours=raw["hours"],
             capacity=raw.get("capacity"),
             step_free=raw["step_free"],
-            checked_on=local_day(now),
+            checked_on=to_local_date(now),
         )
         facilities.add_facility(said=facts, by=self._get_worker(raw), now=now)
 
@@ -136,7 +136,7 @@ class Year:
 
     def _report_facility_problem(self, raw: dict[str, Any], now: datetime) -> None:
         words = raw.get("words", "")
-        reports.report(facility=self._get_facility(raw), what=raw["what"], words=words, by=PASSER_BY, now=now)
+        reports.report(facility=self._get_facility(raw), what=raw["what"], words=words, by=ANONYMOUS, now=now)
 
     def _check_reported_problem(self, raw: dict[str, Any], now: datetime) -> None:
         reports.looked(facility=self._get_facility(raw), right=raw["right"], by=self._get_worker(raw), now=now)
@@ -150,7 +150,7 @@ def live(stage: Stage, communities: set[str]) -> Iterator[datetime]:
     """Run the scheduled facility events in order, one after another from 10:00 on their days."""
     for minute, (day, act) in enumerate(Year(stage, communities).plan()):
         # The running index is added as minutes, so events of the same day keep their order.
-        now = midnight(day_of(stage.today, day)) + timedelta(hours=10, minutes=minute)
+        now = start_of_day(day_of(stage.today, day)) + timedelta(hours=10, minutes=minute)
         yield now
         act(now=now)
         stage.done += 1

@@ -104,13 +104,13 @@ def _upgrade() -> None:
 def _build(args: argparse.Namespace) -> None:
     from django.utils import timezone  # noqa: PLC0415
 
-    from mulin.core.records.days import local_day  # noqa: PLC0415
+    from mulin.core.records.days import to_local_date  # noqa: PLC0415
     from mulin.project.demo import build, pictures, year  # noqa: PLC0415
 
     began = time.monotonic()
     today = year.latest_morning(timezone.now())
     # A demo that is served is verified by its worker at once, as last night's job.
-    options = build.Options(local_day(today), seed=args.seed, residents=args.residents, verify=args.no_serve)
+    options = build.Options(to_local_date(today), seed=args.seed, residents=args.residents, verify=args.no_serve)
     pictures.draw_ahead(build.photos(options))
     built = build.build(options, progress=_bar if sys.stderr.isatty() else _mute)
     if sys.stderr.isatty():
@@ -136,11 +136,11 @@ def _bar(what: str, hundredths: int) -> None:
 def _kept(built: Built, args: argparse.Namespace) -> str:
     from django.utils import timezone  # noqa: PLC0415
 
-    from mulin.core.records.days import local_day  # noqa: PLC0415
+    from mulin.core.records.days import to_local_date  # noqa: PLC0415
     from mulin.project.demo.year import latest_morning  # noqa: PLC0415
 
     line = f"演示是 {built.today} 建的。 Built on {built.today}."
-    if built.today < local_day(latest_morning(timezone.now())):
+    if built.today < to_local_date(latest_morning(timezone.now())):
         line += "\n换成到今天为止的一年：mulin demo --fresh builds the year up to today."
     if (args.seed, args.residents) not in {(SEED, RESIDENTS), (built.seed, built.residents)}:
         line += "\n--seed 和 --residents 只在新建时有用。 --seed and --residents need --fresh."

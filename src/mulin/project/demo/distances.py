@@ -19,9 +19,9 @@ from mulin.core import measuring
 from mulin.core.people.models import Household
 from mulin.core.places import actions as places
 from mulin.core.places.models import Estate, Kind, Place
-from mulin.core.places.queries import community_path
-from mulin.core.records.days import midnight
-from mulin.core.records.definitions import shifted
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.days import start_of_day
+from mulin.core.records.definitions import shift_month
 from mulin.project.demo.schedule import day_of
 from mulin.project.demo.telling import Stage
 
@@ -58,7 +58,7 @@ def _answers(stage: Stage, survey: Survey, turn: int, now: datetime) -> None:
             SurveyAnswer(
                 survey=survey,
                 door=door,
-                place_path=community_path(path),
+                place_path=get_community_path(path),
                 stratum=stratum,
                 age=chance.choices(ages(18, 120), (22, 38, 26, 14))[0],
                 adults=chance.choice((1, 2, 2, 2, 3)),
@@ -76,7 +76,7 @@ def asked(stage: Stage) -> Iterator[datetime]:
     """Seed both yearly surveys, unless the demo has too few households."""
     by = stage.cast.get_office_member(0)
     for turn, day in enumerate(DAYS):
-        yield (now := midnight(day_of(stage.today, day)) + timedelta(hours=9))
+        yield (now := start_of_day(day_of(stage.today, day)) + timedelta(hours=9))
         if (households := Household.objects.count()) < FEWEST:
             return
         survey = yearly.begin(by=by, now=now)
@@ -95,15 +95,15 @@ def asked(stage: Stage) -> Iterator[datetime]:
 def kept(stage: Stage) -> Iterator[datetime]:
     """Classify the housing estates, then store each month's indicators as the nightly job would."""
     first = day_of(stage.today, 0)
-    yield (now := midnight(first) + timedelta(hours=9))
+    yield (now := start_of_day(first) + timedelta(hours=9))
     for one in Place.objects.filter(kind=Kind.COMPOUND).order_by("path"):
         resettled = one.path.split("/")[1] in RESETTLED
         if estate := Estate.RESETTLED if resettled else Estate.OLD if one.name.endswith(OLD) else "":
-            places.rename(place=one, name=one.name, estate=estate, by=stage.cast.get_office_member(0), now=now)
-    month = shifted(first, 1)
+            places.rename_place(place=one, name=one.name, estate=estate, by=stage.cast.get_office_member(0), now=now)
+    month = shift_month(first, 1)
     while month <= stage.today:
-        yield (now := midnight(month) + timedelta(minutes=30))
+        yield (now := start_of_day(month) + timedelta(minutes=30))
         # Called directly, because no job worker runs while the demo is built.
-        measuring.keep(now=now)
+        measuring.store_monthly_indicators(now=now)
         stage.done += 1
-        month = shifted(month, 1)
+        month = shift_month(month, 1)

@@ -12,10 +12,10 @@ from mulin.apps.election.models import Election, Seat
 from mulin.apps.election.queries import register
 from mulin.apps.election.queries.file import of
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.queries.electorate import adults
+from mulin.core.meetings.queries.electorate import list_adult_residents
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day, midnight
-from mulin.core.records.writing import writing
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.records.writing import write_to_register
 from mulin.engines import tally
 from mulin.project.demo import names
 from mulin.project.demo.gathering import WALL, Gathering
@@ -51,7 +51,9 @@ IN_THE_HALL: Sequence[Runner] = (
 def _householders(stage: Stage, code: str) -> list[Person]:
     """Return one adult per door, so that no election worker lives with a candidate."""
     year = stage.today.year
-    rows = adults(stage.ground.communities[code].path, stage.today).filter(birth_year__range=(year - 68, year - 28))
+    rows = list_adult_residents(stage.ground.communities[code].path, stage.today).filter(
+        birth_year__range=(year - 68, year - 28)
+    )
     found = {one.place_id: one for one in rows.select_related("place").order_by("pk")}.values()
     return list({one.name: one for one in found}.values())
 
@@ -68,7 +70,7 @@ def _nominate(
             {"proposer": "voters", "proposers": 10 + order} if order > 1 else {"proposer": "party"}
         )
         candidates.nominate(who=person, posts=[post], woman=woman, checker="选举委员会", **proposed, **how)
-        pledges = [(pledge, local_day(row.starts_at) + timedelta(days=days) if days else None)] if pledge else []
+        pledges = [(pledge, to_local_date(row.starts_at) + timedelta(days=days) if days else None)] if pledge else []
         candidates.describe(order=order, woman=woman, speech=speech, pledges=pledges, **how)
     stage.done += 2 * len(runners)
 
@@ -134,7 +136,10 @@ def _vote(stage: Stage, row: Election, crew: Sequence[Person], how: dict[str, An
 
 def in_the_village(stage: Stage) -> Iterator[datetime]:
     """Seed a direct village election with a voter list objection, proxies, stations and a mobile box."""
-    people, starts_at = _householders(stage, VILLAGE), midnight(stage.today - timedelta(days=2)) + timedelta(hours=8)
+    people, starts_at = (
+        _householders(stage, VILLAGE),
+        start_of_day(stage.today - timedelta(days=2)) + timedelta(hours=8),
+    )
     if len(people) < FEWEST_DOORS:
         return
     by, place = stage.cast.viewers[f"{VILLAGE.lower()}-secretary"], stage.ground.communities[VILLAGE]
@@ -153,11 +158,11 @@ def in_the_village(stage: Stage) -> Iterator[datetime]:
 
     def hang(*kinds: str) -> None:
         for kind in kinds:
-            opening.hang(kind=kind, on=local_day(now), where="村务公开栏", now=now, **how)
+            opening.hang(kind=kind, on=to_local_date(now), where="村务公开栏", now=now, **how)
 
     hang("day")
     yield (now := now + timedelta(days=10))
-    forgotten, everybody = people[-1], list(adults(place.path, stage.today).order_by("pk"))
+    forgotten, everybody = people[-1], list(list_adult_residents(place.path, stage.today).order_by("pk"))
     voters.enrol(people=[one for one in everybody if one != forgotten], ground="hukou", now=now, **how)
     hang("list")
     yield (now := now + timedelta(days=2))
@@ -166,7 +171,7 @@ def in_the_village(stage: Stage) -> Iterator[datetime]:
     voters.enrol(people=[forgotten], ground="away", now=now, **how)
     hang("rulings", "list")
     yield (now := starts_at - timedelta(days=6))
-    with writing(by=by, now=now):
+    with write_to_register(by=by, now=now):
         _nominate(stage, row, people, IN_THE_VILLAGE, {**how, "now": now})
     parts = [one for one, _title in register.parts(of(row))]
     for name, served in (("文化礼堂投票站", []), ("晒场投票站", parts[-4:-2]), ("桥头投票站", parts[-2:])):
@@ -175,7 +180,7 @@ def in_the_village(stage: Stage) -> Iterator[datetime]:
     line = dict(row.voters.values_list("person", "uuid"))
     for giver, holder in ((-1, 0), (-2, 0), (-3, 1)):
         voters.give_proxy(
-            voter=line[people[giver].pk], holder=line[people[holder].pk], on=local_day(now), now=now, **how
+            voter=line[people[giver].pk], holder=line[people[holder].pk], on=to_local_date(now), now=now, **how
         )
     for oldest in row.voters.order_by("person__birth_year", "pk")[:4]:
         voters.bring_box(voter=oldest.uuid, box=4, now=now, **how)
@@ -198,7 +203,7 @@ def today(stage: Stage, now: datetime) -> None:
     row = opening.open_election(
         group=stage.cast.groups[f"{COMMUNITY}:committee"],
         code="representatives",
-        starts_at=midnight(stage.today) + timedelta(hours=8),
+        starts_at=start_of_day(stage.today) + timedelta(hours=8),
         room="桂花新村居民议事厅",
         deputies=0,
         members=4,
@@ -206,13 +211,13 @@ def today(stage: Stage, now: datetime) -> None:
         now=now,
     )
     how: dict[str, Any] = {"number": row.thread.number, "by": by, "now": now}
-    with writing(by=by, now=now):
+    with write_to_register(by=by, now=now):
         _nominate(stage, row, people, IN_THE_HALL, how)
         for kind, days in (("day", 30), ("list", 21), ("candidates", 5), ("voting", 3)):
             opening.hang(kind=kind, on=stage.today - timedelta(days=days), where=WALL, **how)
     if row.meeting:
         how["number"] = row.meeting.thread.number
-        meetings.post_notice(posted_at=now - timedelta(days=5), where=WALL, **how)
-        lines = [meetings.Coming(listed=one.uuid) for one in row.meeting.roll.order_by("capacity", "pk")][:-LATE]
+        meetings.record_notice_posted(posted_at=now - timedelta(days=5), where=WALL, **how)
+        lines = [meetings.SignInLine(listed=one.uuid) for one in row.meeting.roll.order_by("capacity", "pk")][:-LATE]
         Gathering(stage, COMMUNITY, row.starts_at, how["number"]).enter_sign_in_sheet(lines, now)
     stage.done += 6

@@ -19,8 +19,8 @@ from django.core.exceptions import MiddlewareNotUsed
 from django.http import HttpRequest, HttpResponse
 from django.utils.text import Truncator
 
-from mulin.core.exports import disclosure_of
-from mulin.core.language import in_english
+from mulin.core.exports import find_disclosure
+from mulin.core.language import is_english_active
 
 HERE = Path(__file__).parent
 BILINGUAL = "/tour/"  # shows each text beside its English already
@@ -97,9 +97,9 @@ class SubtitleMiddleware:
         is_page = not response.streaming and response.get("Content-Type", "").startswith("text/html")
         if (
             is_page
-            and in_english()
+            and is_english_active()
             and not request.path.startswith(BILINGUAL)
-            and disclosure_of(response) is None  # no file, and no page to print
+            and find_disclosure(response) is None  # no file, and no page to print
         ):
             response.content = add_subtitles(response.content.decode(response.charset))
         return response

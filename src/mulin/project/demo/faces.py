@@ -10,7 +10,7 @@ from datetime import datetime, timedelta
 
 from mulin.apps.press.actions import identity, signs
 from mulin.apps.press.queries.signs import Spot
-from mulin.core.records.days import midnight
+from mulin.core.records.days import start_of_day
 from mulin.project.demo.layout import inside_of, lat_e7, lon_e7
 from mulin.project.demo.schedule import day_of
 from mulin.project.demo.telling import Stage
@@ -42,7 +42,7 @@ def live(stage: Stage, communities: set[str]) -> Iterator[datetime]:
     """Seed each community's colour and motif, then its signpost, plus a map board in 桂花新村."""
     town, known = stage.ground.town, [code for code in FACES if code in communities]
     for minute, code in enumerate(known):
-        now = midnight(day_of(stage.today, CHOSEN)) + timedelta(hours=9, minutes=minute)
+        now = start_of_day(day_of(stage.today, CHOSEN)) + timedelta(hours=9, minutes=minute)
         yield now
         plan, (hue, motif) = town.get_community_layout(code).plan, FACES[code]
         secretary, place = stage.cast.viewers[f"{code.lower()}-secretary"], stage.ground.communities[code]
@@ -51,7 +51,7 @@ def live(stage: Stage, communities: set[str]) -> Iterator[datetime]:
         )  # fmt: skip
         stage.done += 1
     for minute, code in enumerate(known):
-        now = midnight(day_of(stage.today, SIGNS)) + timedelta(hours=9, minutes=minute)
+        now = start_of_day(day_of(stage.today, SIGNS)) + timedelta(hours=9, minutes=minute)
         yield now
         place, by = stage.ground.communities[code], stage.cast.get_worker(code, 0)
         area = town.get_community_layout(code)

@@ -13,13 +13,13 @@ from mulin.apps.deliberation import actions as room
 from mulin.apps.deliberation.queries import minutes
 from mulin.apps.deliberation.queries.meeting import record
 from mulin.core.gate import Viewer
-from mulin.core.groups.queries import officers
+from mulin.core.groups.queries import list_office_holders
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.actions import Coming, Entitled
+from mulin.core.meetings.actions import NewRollLine, SignInLine
 from mulin.core.meetings.actions.transition import MeetingTransaction
 from mulin.core.meetings.models import Attendance, Invitation
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day, midnight
+from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.models import Thread
 from mulin.project.demo.cast import name_of
 from mulin.project.demo.pictures import photo
@@ -33,7 +33,7 @@ WALL = "公告栏和每个门厅"
 
 def evening(stage: Stage, day: int) -> datetime:
     """Return 19:00 on a numbered day of the demo year."""
-    return midnight(day_of(stage.today, day)) + EVENING
+    return start_of_day(day_of(stage.today, day)) + EVENING
 
 
 def neighbours(stage: Stage, community: str, many: int, key: str) -> list[Person]:
@@ -67,13 +67,13 @@ class Gathering:
 
     def batch_writes(self, now: datetime) -> AbstractContextManager[MeetingTransaction]:
         """Return a context manager that records the enclosed meeting steps in one transaction."""
-        return meetings.keeping(self.number, by=self.by, now=now)
+        return meetings.batch_meeting_actions(self.number, by=self.by, now=now)
 
     def create_meeting(self, procedure: str, title: str, now: datetime, convenor: str = "") -> None:
         """Create the meeting, convened by the named group or else by the community's committee."""
         host = self.stage.cast.groups[convenor or f"{self.community}:committee"]
         place = self.stage.ground.communities[self.community]
-        meeting = meetings.open_meeting(
+        meeting = meetings.create_meeting(
             procedure=procedure, title=title, place=place, convenor=host, by=self.by, now=now
         )
         self.number = meeting.thread.number
@@ -83,7 +83,7 @@ class Gathering:
         """Add the threads with the given numbers to the agenda under their own titles."""
         titles = dict(Thread.objects.filter(number__in=numbers).values_list("number", "title"))
         for about in numbers:
-            meetings.add_item(
+            meetings.add_agenda_item(
                 number=self.number, title=titles[about], about=about, purpose=purpose, by=self.by, now=now
             )
         self._count_actions(len(numbers))
@@ -91,16 +91,16 @@ class Gathering:
     def add_to_roll(self, people: Iterable[Person], capacity: str, now: datetime, affected: int = 0) -> None:
         """Put people on the meeting's roll, marking the first `affected` of them as affected by the topic."""
         lines = [
-            Entitled(capacity, person, affected=index < affected, named=index % 6 != 4)  # most agree to be named
+            NewRollLine(capacity, person, affected=index < affected, named=index % 6 != 4)  # most agree to be named
             for index, person in enumerate(people)
         ]
-        meetings.enlist(number=self.number, lines=lines, by=self.by, now=now)
+        meetings.add_to_roll(number=self.number, lines=lines, by=self.by, now=now)
         self._count_actions()
 
     def invite_units(self, come: Iterable[str], away: Iterable[str], now: datetime) -> None:
         """Invite units to the meeting, remembering which will attend and which will decline."""
         for key, comes in (*((key, True) for key in come), *((key, False) for key in away)):
-            row = meetings.invite(number=self.number, unit=self.stage.cast.groups[key], by=self.by, now=now)
+            row = meetings.invite_to_meeting(number=self.number, unit=self.stage.cast.groups[key], by=self.by, now=now)
             self.asked.append((row, comes))
             self._count_actions()
 
@@ -108,9 +108,11 @@ class Gathering:
         self, where: str, words: str, now: datetime, shown: str = "", since: datetime | None = None
     ) -> None:
         """Set the time and room and post the notice, with a photo of it if `shown` gives a caption."""
-        meetings.call(number=self.number, starts_at=self.begins, room=where, notice=words, by=self.by, now=now)
+        meetings.call_meeting(number=self.number, starts_at=self.begins, room=where, notice=words, by=self.by, now=now)
         seen = photo(shown, self.number) if shown else None
-        meetings.post_notice(number=self.number, posted_at=since or now, where=WALL, photo=seen, by=self.by, now=now)
+        meetings.record_notice_posted(
+            number=self.number, posted_at=since or now, where=WALL, photo=seen, by=self.by, now=now
+        )
         self._count_actions(2)
 
     def answer_invitations(self, now: datetime) -> None:
@@ -121,10 +123,10 @@ class Gathering:
                 meetings.answer_invitation(number=self.number, invited=row.uuid, answer=answer, by=self.by, now=now)
         self._count_actions(len(self.asked))
 
-    def enter_sign_in_sheet(self, lines: Sequence[Coming], now: datetime) -> list[UUID]:
+    def enter_sign_in_sheet(self, lines: Sequence[SignInLine], now: datetime) -> list[UUID]:
         """Enter a sign-in sheet and return the seat UUID of each line."""
         seats = []
-        for found in meetings.sign_in_sheet(number=self.number, lines=lines, by=self.by, now=now):
+        for found in meetings.record_sign_in_sheet(number=self.number, lines=lines, by=self.by, now=now):
             if not isinstance(found, Attendance):
                 raise found
             seats.append(found.uuid)
@@ -134,23 +136,23 @@ class Gathering:
     def sign_in_attendees(self, people: Sequence[Person], now: datetime, at: datetime | None = None) -> list[UUID]:
         """Sign in the people, unit representatives and committee officers; return the people's seats."""
         units = [row.unit for row, comes in self.asked if comes and row.unit]
-        offices = list(officers(self.stage.cast.groups[f"{self.community}:committee"], local_day(now)))
+        offices = list(list_office_holders(self.stage.cast.groups[f"{self.community}:committee"], to_local_date(now)))
         lines = [
-            *(Coming(person=person, at=at) for person in people),
-            *(Coming(unit=unit, name=name_of(unit.key), another=True, at=at) for unit in units),
-            *(Coming(office=office, another=True, at=at) for office in offices),
+            *(SignInLine(person=person, at=at) for person in people),
+            *(SignInLine(unit=unit, name=name_of(unit.key), another=True, at=at) for unit in units),
+            *(SignInLine(office=office, another=True, at=at) for office in offices),
         ]
         with self.batch_writes(now):
             seats = self.enter_sign_in_sheet(lines, now)
             if offices:
                 # The officers are the last lines of the sheet, so the last seat is an officer's.
-                meetings.take_chair(number=self.number, seat=seats[-1], by=self.by, now=now, at=at)
+                meetings.record_meeting_chair(number=self.number, seat=seats[-1], by=self.by, now=now, at=at)
                 self._count_actions()
         return seats[: len(people)]
 
     def open_meeting_session(self, now: datetime, at: datetime | None = None) -> None:
         """Open the meeting's session."""
-        meetings.open_session(number=self.number, by=self.by, now=now, at=at)
+        meetings.open_meeting_sitting(number=self.number, by=self.by, now=now, at=at)
         self._count_actions()
 
     def record_speech(
@@ -165,11 +167,11 @@ class Gathering:
 
     def record_item_outcome(self, order: int, became: str, now: datetime, at: datetime | None = None) -> None:
         """Record the outcome of an agenda item."""
-        meetings.dispose(number=self.number, order=order, text=became, by=self.by, now=now, at=at)
+        meetings.record_item_result(number=self.number, order=order, text=became, by=self.by, now=now, at=at)
         self._count_actions()
 
     def close_meeting(self, now: datetime) -> None:
-        meetings.close(number=self.number, by=self.by, now=now)
+        meetings.close_meeting(number=self.number, by=self.by, now=now)
         self._count_actions()
 
     def post_drafted_minutes(self, now: datetime, signed: Sequence[UUID] = ()) -> None:

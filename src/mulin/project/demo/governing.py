@@ -9,9 +9,9 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.governance.actions import demands, mandates
 from mulin.apps.mediation import actions as mediation
-from mulin.core.groups.actions import appoint, found_group, join
-from mulin.core.groups.models import Kind
-from mulin.core.meetings.queries.electorate import adults
+from mulin.core.groups.actions import add_group_member, appoint_to_office, create_group
+from mulin.core.groups.models import GroupKind
+from mulin.core.meetings.queries.electorate import list_adult_residents
 from mulin.project.demo.telling import Stage
 
 COMMITTEE = {"GH": ("闻秋实", "常守义", "宁小禾", "习长青", "晏如意", "居安"), "HT": ("莫知秋", "时有年")}
@@ -27,7 +27,7 @@ def arrange(stage: Stage, now: datetime) -> None:
         place = stage.ground.communities[code]
         how: dict[str, Any] = {"by": stage.cast.viewers[f"{code.lower()}-secretary"], "now": now}
         supervisors, delegates = (
-            found_group(
+            create_group(
                 key=f"{code}:{kind}",
                 kind=kind,
                 name=place.name + name,
@@ -36,17 +36,19 @@ def arrange(stage: Stage, now: datetime) -> None:
                 **how,
             )
             for kind, name, english in (
-                (Kind.SUPERVISORS, "监督委员会", "Supervising Committee"),
-                (Kind.DELEGATES, "代表", "Representatives"),
+                (GroupKind.SUPERVISORS, "监督委员会", "Supervising Committee"),
+                (GroupKind.DELEGATES, "代表", "Representatives"),
             )
         )
         for group, names in ((stage.cast.groups[f"{code}:committee"], COMMITTEE), (supervisors, SUPERVISORS)):
             for name in names[code]:
-                appoint(group=group, title=gettext_noop("委员"), holder_name=name, starts_on=since, **how)
-        grown = adults(place.path, stage.today).filter(birth_year__lt=stage.today.year - 30).order_by("-pk")
+                appoint_to_office(group=group, title=gettext_noop("委员"), holder_name=name, starts_on=since, **how)
+        grown = (
+            list_adult_residents(place.path, stage.today).filter(birth_year__lt=stage.today.year - 30).order_by("-pk")
+        )
         people = list({one.place_id: one for one in grown}.values())[:count]
         for person in people:
-            join(group=delegates, person=person, on=since, **how)
+            add_group_member(group=delegates, person=person, on=since, **how)
         mandates.grant(
             place=place,
             subjects=["report"],

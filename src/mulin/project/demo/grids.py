@@ -7,11 +7,11 @@ from datetime import datetime, timedelta
 from django.urls import reverse
 
 from mulin.apps.care.actions.rounds import note_stops, start_rounds
-from mulin.core.access.actions.grids import add_grid
-from mulin.core.access.actions.saved_views import save_view
+from mulin.core.access.actions.grids import create_grid
+from mulin.core.access.actions.saved_views import create_saved_view
 from mulin.core.people.facts import Condition, Selection
 from mulin.core.places.models import Grid, Kind, Place
-from mulin.core.places.normal import as_walked
+from mulin.core.places.normal import build_natural_sort_key
 from mulin.project.demo.telling import Stage
 
 GRIDS, HOME = 3, "GH"
@@ -22,10 +22,10 @@ def _divide(stage: Stage, code: str, now: datetime) -> list[Grid]:
     """Divide a community's buildings into grids of neighbouring ones, assigned to its workers in turn."""
     community = stage.ground.communities[code]
     rows = Place.objects.filter(kind=Kind.BUILDING, path__below=community.path).defer("shape")
-    buildings = sorted(rows, key=lambda place: as_walked(place.path))
+    buildings = sorted(rows, key=lambda place: build_natural_sort_key(place.path))
     count = min(GRIDS, len(buildings))
     return [
-        add_grid(
+        create_grid(
             community=community,
             name=f"第{turn + 1}网格",
             places=buildings[turn * len(buildings) // count : (turn + 1) * len(buildings) // count],
@@ -52,7 +52,7 @@ def add_grids_and_lists(stage: Stage, now: datetime) -> None:
     }
     for viewer in (worker, stage.cast.viewers[f"{HOME.lower()}-secretary"]):
         for name, conditions in lists.items():
-            save_view(
+            create_saved_view(
                 name=name, path=reverse("people:list"), query=Selection(conditions).to_query().urlencode(), by=viewer
             )
     if people := list(Selection((VERY_OLD, _within(grids[0]))).run(worker, yesterday).people):

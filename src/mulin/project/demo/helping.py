@@ -19,11 +19,11 @@ from mulin.apps.care.models import Contact, Helper, Pair, Run
 from mulin.apps.care.queries import near as near_queries
 from mulin.apps.care.rules.codes import NEEDS, SLOTS, TIPS
 from mulin.core.gate import SYSTEM
-from mulin.core.groups.actions import found_group, join
-from mulin.core.groups.models import Kind
+from mulin.core.groups.actions import add_group_member, create_group
+from mulin.core.groups.models import GroupKind
 from mulin.core.notifications import personal
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.project.demo.cast import WORKERS
 from mulin.project.demo.portraits import face
 from mulin.project.demo.rounds import FIRST_ROUND, LAST_ROUND, RHYTHM, Rounds
@@ -88,7 +88,7 @@ def answers(desk: Rounds, pairs: Sequence[Pair], now: datetime) -> None:
     """Record both sides' agreement to proposed pairs, and that each was told who the other is."""
     willing = {str(pair.uuid): [pairing.HELPER, pairing.HOME] for pair in pairs}
     pairing.answer_many(willing=willing, by=desk.worker, now=now)
-    personal.said([notices.about(pair) for pair in pairs], by=desk.worker, now=now)
+    personal.mark_told_by_worker([notices.about(pair) for pair in pairs], by=desk.worker, now=now)
     desk.stage.done += 2
 
 
@@ -184,7 +184,7 @@ class Helping(Rounds):
 
     def _enrol_participants(self, kinds: Sequence[str], now: datetime) -> None:
         """Enrol the helpers, assess the people in need, and schedule a pairing run."""
-        today = local_day(now)
+        today = to_local_date(now)
         offers: list[tuple[Person, Offer]] = []
         needed: list[tuple[Person, Needed]] = []
         for kind in kinds:
@@ -211,9 +211,9 @@ class Helping(Rounds):
         """Create the community's party branch with the given helpers as members."""
         place = self.stage.ground.communities[self.community]
         name, english = f"{place.name}党支部", f"{place.name_en} Party Branch"
-        branch = found_group(
+        branch = create_group(
             key=f"{self.community}:branch",
-            kind=Kind.BRANCH,
+            kind=GroupKind.BRANCH,
             name=name,
             name_en=english,
             place=place,
@@ -221,7 +221,7 @@ class Helping(Rounds):
             now=now,
         )
         for row in rows:
-            join(group=branch, person=row.person, by=SYSTEM, now=now)
+            add_group_member(group=branch, person=row.person, by=SYSTEM, now=now)
         self.stage.done += 1 + len(rows)
 
     def _propose_pairs(self, now: datetime) -> None:
@@ -249,7 +249,7 @@ class Helping(Rounds):
         """Adopt a pairing run, and schedule the answers of all or the first batch of pairs three days later."""
         made = pairing.adopt(run=run, by=self.colleague, now=now)
         self.stage.done += 2
-        all_at_once = self.community == FIRST[0] or local_day(now) < day_of(self.stage.today, JOINED)
+        all_at_once = self.community == FIRST[0] or to_local_date(now) < day_of(self.stage.today, JOINED)
         stack = len(made) if all_at_once else -(-len(made) // URGENT)
         self.schedule_at(now + timedelta(days=ANSWERED), partial(self._start_pairs, run, made[:stack]))
 

@@ -17,14 +17,14 @@ from mulin.apps.collective.models import KINDS, OPENING, Asset, Books, Contract,
 from mulin.apps.collective.rules import rent
 from mulin.apps.deliberation import actions as room
 from mulin.core.gate import SYSTEM
-from mulin.core.groups.actions import appoint
+from mulin.core.groups.actions import appoint_to_office
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.rules import Count
+from mulin.core.meetings.rules import ChannelCount
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records import money
-from mulin.core.records.days import local_day, midnight
-from mulin.core.records.writing import writing
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 from mulin.project.demo.gathering import Gathering, neighbours
 from mulin.project.demo.pictures import photo
@@ -71,7 +71,7 @@ def _photo() -> bytes:
 
 
 def _at(stage: Stage, ago: int, hour: int = 10) -> datetime:
-    return midnight(stage.today - timedelta(days=ago)) + timedelta(hours=hour)
+    return start_of_day(stage.today - timedelta(days=ago)) + timedelta(hours=hour)
 
 
 def _acting(stage: Stage, code: str, now: datetime) -> dict[str, Any]:
@@ -128,10 +128,12 @@ def _open(stage: Stage, code: str, now: datetime) -> Books:
     assets.list_assets(books=books, rows=rows, **how)
     let = [(_lease(stage, code, n, line, home.name[:2]), [rows[n]]) for n, line in enumerate(lines) if line[4]]
     contracts.write(books=books, contracts=let, **how)
-    opening = money.Sum(OPENING, 286_400_00 if village else 41_250_00, local_day(now), incoming=True)
+    opening = money.MoneyLineInput(OPENING, 286_400_00 if village else 41_250_00, to_local_date(now), incoming=True)
     bookkeeping.record(books=books, sums=[opening], **how)
     if village:
-        appoint(group=books.group, title="理事长", holder_name=how["by"].name, starts_on=local_day(now), **how)
+        appoint_to_office(
+            group=books.group, title="理事长", holder_name=how["by"].name, starts_on=to_local_date(now), **how
+        )
         since = date(stage.today.year - 6, 1, 1)
         living = Person.objects.filter(place_path__startswith=home.path, left_on=None)
         doors = dict.fromkeys(living.exclude(place=home).order_by("pk").values_list("place_path", flat=True))
@@ -157,7 +159,7 @@ def _open(stage: Stage, code: str, now: datetime) -> Books:
 def _collect(stage: Stage, code: str, books: Books, now: datetime) -> None:
     """Record the payment of rent that has fallen due, except on the three overdue leases."""
     late = [VILLAGE[order][0] for home, order in LATE if home == code]
-    rows = books.contracts.filter(next_due__lte=local_day(now)).exclude(what__in=late).order_by("pk")
+    rows = books.contracts.filter(next_due__lte=to_local_date(now)).exclude(what__in=late).order_by("pk")
     came = [
         (row, due.day, due.fen, due.day, "", None) for row in rows for due in [next(rent.dues(row.terms, row.next_due))]
     ]
@@ -168,23 +170,23 @@ def _collect(stage: Stage, code: str, books: Books, now: datetime) -> None:
 def keep(stage: Stage, code: str) -> Play:
     """Open a collective's books and post a statement for each quarter, the current one yesterday."""
     yield (now := _at(stage, OPENED))
-    with writing(by=SYSTEM, now=now):
+    with write_to_register(by=SYSTEM, now=now):
         books = _open(stage, code, now)
     yield (now := _at(stage, OPENED - 12))
     spent = [
-        money.Sum(kind, fen, local_day(now), KINDS[kind].incoming, what, receipt=None if n else _photo())
+        money.MoneyLineInput(kind, fen, to_local_date(now), KINDS[kind].incoming, what, receipt=None if n else _photo())
         for n, (kind, fen, what) in enumerate(SPENT)
     ]
     bookkeeping.record(books=books, sums=spent, **_acting(stage, code, now))
-    yesterday, (first, last) = stage.today - rent.DAY, rent.period(local_day(_at(stage, OPENED)), 3)
+    yesterday, (first, last) = stage.today - rent.DAY, rent.period(to_local_date(_at(stage, OPENED)), 3)
     while first <= yesterday:
         ago = min(max((stage.today - last).days - 3, 1), OPENED - 13)
         yield (now := _at(stage, ago, 15))
         how, where = _acting(stage, code, now), WALL if books.has_members else "小区大门口"
-        with writing(**how):
+        with write_to_register(**how):
             _collect(stage, code, books, now)
             row = statements.of_account(books=books, first=first, last=min(last, yesterday), **how)
-            statements.post(statement=row, on=local_day(now), where=where, photo=_photo(), **how)
+            statements.post(statement=row, on=to_local_date(now), where=where, photo=_photo(), **how)
         first, last = rent.period(last + rent.DAY, 3)
 
 
@@ -200,7 +202,7 @@ def _books(stage: Stage, code: str) -> Books:
 def without_a_resolution(stage: Stage) -> Play:
     """Seed a cheap 15-year pond lease that is refused without a resolution, and a small hire that passes."""
     yield (now := _at(stage, 6))
-    books, how, today = _books(stage, "LJ"), _acting(stage, "LJ", now), local_day(now)
+    books, how, today = _books(stage, "LJ"), _acting(stage, "LJ", now), to_local_date(now)
     rule: dict[str, Any] = {"small_fen": 5000_00, "source": "演示用的数字，不是哪个省的规定"}
     bookkeeping.set_rule(starts_on=today, by=stage.cast.get_office_member(0), now=now, **rule)
     signed: dict[str, Any] = {
@@ -245,7 +247,7 @@ def _resolve(sitting: Gathering, item: int, text: str, seats: list[Any], now: da
     motion = room.move(item=item, text=text, mover=seats[0], **how).uuid
     room.second(motion=motion, seat=seats[1], **how)
     room.close_debate(motion=motion, **how)
-    room.count(motion=motion, counts=[Count("hand", len(seats) - 1, 1, 0)], **how)
+    room.count(motion=motion, counts=[ChannelCount("hand", len(seats) - 1, 1, 0)], **how)
     sitting.record_item_outcome(item, f"通过：{text}", now)
     return room.resolve(motion=motion, **how).thread.number
 
@@ -269,14 +271,16 @@ def better_price(stage: Stage) -> Play:
         books=books, title="上年度收益分配", fen=168_000_00, reserve=33_600_00, welfare=16_800_00, pay_on=pay_on, **how
     )
     listed = statements.of_members(books=books, **how)
-    statements.post(statement=listed, on=local_day(now), where=WALL, photo=_photo(), **how)
+    statements.post(statement=listed, on=to_local_date(now), where=WALL, photo=_photo(), **how)
     deciding.propose(row=new, procedure="member_assembly", **how)
     number = deciding.propose(row=plan, procedure="member_assembly", **how).thread.number
     sitting = Gathering(stage, "HT", _at(stage, 70, 19), number)
     with sitting.batch_writes(now):
-        meetings.call(number=number, starts_at=sitting.begins, room="村文化礼堂", procedure="member_delegates", **how)
+        meetings.call_meeting(
+            number=number, starts_at=sitting.begins, room="村文化礼堂", procedure="member_delegates", **how
+        )
         sitting.add_to_roll(delegates, "representative", now)
-        meetings.post_notice(number=number, posted_at=now, where=WALL, **how)
+        meetings.record_notice_posted(number=number, posted_at=now, where=WALL, **how)
     yield (now := sitting.begins)
     with sitting.batch_writes(now):
         seats = sitting.sign_in_attendees(delegates[:17], now)

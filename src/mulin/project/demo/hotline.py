@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from mulin.apps.voice.actions import answering, judging, matters, tickets
 from mulin.apps.voice.actions.photos import Photo
-from mulin.core.records.days import end_of, midnight
+from mulin.core.records.days import end_of_day, start_of_day
 from mulin.project.demo.cast import CALLBACK
 from mulin.project.demo.pictures import photo
 from mulin.project.demo.telling import Stage
@@ -72,10 +72,10 @@ MATTERS = sum(bool(call.title) for call in CALLS)
 
 def _play(stage: Stage, index: int, call: Call) -> Iterator[datetime]:
     day = stage.today - timedelta(days=call.ago)
-    now = midnight(day) + timedelta(hours=10, minutes=12 + 7 * index)
+    now = start_of_day(day) + timedelta(hours=10, minutes=12 + 7 * index)
     yield now
     worker, unit = stage.cast.get_worker(COMMUNITY, 0), stage.cast.groups[UNIT]
-    due = end_of(day + timedelta(days=call.days))
+    due = end_of_day(day + timedelta(days=call.days))
     number = tickets.record_ticket(
         ticket=tickets.Ticket(f"DH{day:%y%m%d}{417 + 38 * index:05}", due, now - HOUR, call.confidential),
         words=call.words,

@@ -13,7 +13,7 @@ from mulin.apps.timebank.queries import between
 from mulin.core.gate import Viewer
 from mulin.core.groups import actions as groups
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day, midnight
+from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import Refusal
 from mulin.project.demo.rounds import FIRST_ROUND, RHYTHM
 from mulin.project.demo.schedule import YEAR, day_of
@@ -76,7 +76,7 @@ class Neighbours:
         """Seed help about every two months, from planning to credit, leaving the last claims unapproved."""
         first, every = (FIRST + 2 * self.turn * EVERY + 1, 4 * EVERY) if self.turn else (FIRST, EVERY)
         for turn, day in enumerate(range(first, YEAR + 3, every)):
-            begun = midnight(day_of(self.stage.today, day)) + 14 * HOUR
+            begun = start_of_day(day_of(self.stage.today, day)) + 14 * HOUR
             helper, kind = self.helpers[turn % len(self.helpers)], KINDS[turn % len(KINDS)]
             yield begun - 28 * HOUR
             row = self.plan_help(helper, self.served, kind, begun, begun - 28 * HOUR)
@@ -93,7 +93,7 @@ class Neighbours:
     def back(self) -> Play:
         """Seed help from the recipient to one of the helpers, which is held for a second review."""
         for day, looked in ((220, True), (YEAR - 4, False)):
-            begun = midnight(day_of(self.stage.today, day)) + 9 * HOUR
+            begun = start_of_day(day_of(self.stage.today, day)) + 9 * HOUR
             yield begun - 20 * HOUR
             row = self.plan_help(self.served, self.helpers[0], "company", begun, begun - 20 * HOUR)
             yield begun + 4 * HOUR
@@ -107,7 +107,7 @@ class Neighbours:
     def seed_forged_claim(self) -> Play:
         """Seed a claim that overlaps another visit, and its refusal by the ledger and by the secretary."""
         day = FIRST + (FORGED - FIRST) // EVERY * EVERY
-        begun = midnight(day_of(self.stage.today, day)) + 14 * HOUR
+        begun = start_of_day(day_of(self.stage.today, day)) + 14 * HOUR
         helper = self.helpers[(day - FIRST) // EVERY % len(self.helpers)]
         other = next(person for person in self.helpers if person.pk != helper.pk)
         yield begun - 7 * HOUR
@@ -135,7 +135,7 @@ class Neighbours:
 
     def seed_hour_spending(self) -> Play:
         """Seed a donation, a grant from the pool, help paid from saved hours, and a pending redemption."""
-        now = midnight(day_of(self.stage.today, YEAR - 60)) + 10 * HOUR
+        now = start_of_day(day_of(self.stage.today, YEAR - 60)) + 10 * HOUR
         yield now
         holder = Holder.objects.select_related("person").get(person=self.helpers[0])
         key = f"demo-{self.community}"
@@ -144,21 +144,21 @@ class Neighbours:
         yield now
         row = self.apply_for_hour(self.served, "grant", "出院回家，头一个星期要人买菜。", now)
         applying.agree(row=row, by=self.get_staff_member(1), now=now + HOUR)
-        begun = midnight(day_of(self.stage.today, YEAR - 30)) + 9 * HOUR
+        begun = start_of_day(day_of(self.stage.today, YEAR - 30)) + 9 * HOUR
         yield begun - 20 * HOUR
         paid = self.plan_help(self.helpers[1], self.served, "errands", begun, begun - 20 * HOUR, from_card=True)
         yield begun + 2 * HOUR
         paid = self.record_help_given(paid, begun + 2 * HOUR)
         yield begun + 25 * HOUR
         self.approve_help(paid, begun + 25 * HOUR)
-        now = midnight(self.stage.today) - 7 * HOUR
+        now = start_of_day(self.stage.today) - 7 * HOUR
         yield now
         self.apply_for_hour(self.helpers[0], "redeem", "想请社区安排一次理发。", now, "hair")
         self.stage.done += 2
 
     def seed_request_and_offer(self) -> Play:
         """Seed one request for help and one offer of help, both made yesterday."""
-        now = midnight(self.stage.today) - 8 * HOUR
+        now = start_of_day(self.stage.today) - 8 * HOUR
         yield now
         by = self.get_staff_member(0)
         words = "星期四上午要去社区医院，想请人陪一下。"
@@ -170,15 +170,15 @@ class Neighbours:
 
 def team(stage: Stage, some: Neighbours, members: list[Person]) -> Play:
     """Create a community's volunteer team with its time bank helpers as members."""
-    now = midnight(day_of(stage.today, FIRST - 20)) + 10 * HOUR
+    now = start_of_day(day_of(stage.today, FIRST - 20)) + 10 * HOUR
     yield now
     place = stage.ground.communities[some.community]
     by, name = stage.cast.get_office_member(0), f"{place.name.removesuffix('社区')}义工队"
     english = f"{place.name_en} volunteers" if place.name_en else ""
     key = f"{some.community}:team"
-    row = groups.found_group(key=key, kind="team", name=name, name_en=english, place=place, by=by, now=now)
+    row = groups.create_group(key=key, kind="team", name=name, name_en=english, place=place, by=by, now=now)
     for person in members:
-        groups.join(group=row, person=person, by=by, now=now)
+        groups.add_group_member(group=row, person=person, by=by, now=now)
     stage.done += 1 + len(members)
 
 
@@ -189,20 +189,20 @@ def piles(stage: Stage) -> Play:
     """
     by = stage.cast.get_office_member(1)
     for day in APPROVED:
-        now = midnight(day_of(stage.today, day)) + 16 * HOUR
+        now = start_of_day(day_of(stage.today, day)) + 16 * HOUR
         yield now
         pile = Help.objects.filter(state=Help.State.CONFIRMED, ended__lt=now).values_list("uuid", flat=True)
         for row, why in claims.approve_many(uuids=list(pile), by=by, now=now):
             claims.refuse(row=row, why=why, by=by, now=now)
             stage.done += 1
-        reporting.mark_reported(before=local_day(now), by=by, now=now)
+        reporting.mark_reported(before=to_local_date(now), by=by, now=now)
         stage.done += 1
 
 
 def across(one: Neighbours, other: Neighbours) -> Play:
     """Seed help given in another community, once before the settlement and once after it."""
     for day in (YEAR - 100, YEAR - 40):
-        begun = midnight(day_of(one.stage.today, day)) + 18 * HOUR
+        begun = start_of_day(day_of(one.stage.today, day)) + 18 * HOUR
         yield begun - 20 * HOUR
         row = other.plan_help(one.helpers[2], other.served, "repairs", begun, begun - 20 * HOUR)
         yield begun + 15 * HOUR
@@ -213,7 +213,7 @@ def across(one: Neighbours, other: Neighbours) -> Play:
 
 def settle(stage: Stage) -> Play:
     """Seed one settlement of the hours that the communities owe each other."""
-    now = midnight(day_of(stage.today, YEAR - 80)) + 15 * HOUR
+    now = start_of_day(day_of(stage.today, YEAR - 80)) + 15 * HOUR
     yield now
     if not any(one.open for one in between.standing()):
         return  # a street of one community

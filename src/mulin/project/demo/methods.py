@@ -9,7 +9,7 @@ from pathlib import Path
 
 from mulin.apps.press.actions import methods
 from mulin.apps.press.rules.methods import read
-from mulin.core.records.days import midnight
+from mulin.core.records.days import start_of_day
 from mulin.project.demo.schedule import day_of
 from mulin.project.demo.telling import Stage
 
@@ -21,7 +21,7 @@ def live(stage: Stage) -> Iterator[datetime]:
     """Write or adapt and then publish each working method on its day, as the community's secretary."""
     numbers: dict[str, str] = {}
     for said in sorted(tomllib.loads(FILE.read_text("utf-8"))["method"], key=lambda said: said["day"]):
-        code, card, now = said["community"], read(said), midnight(day_of(stage.today, said["day"])) + AT
+        code, card, now = said["community"], read(said), start_of_day(day_of(stage.today, said["day"])) + AT
         yield now
         by, place = stage.cast.viewers[f"{code.lower()}-secretary"], stage.ground.communities[code]
         if "from" in said:

@@ -9,9 +9,9 @@ import json
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
-from mulin.core.places.actions import door_name
+from mulin.core.places.actions import format_door_name
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 from mulin.project.demo.layout import PARTS_EN, Area, Building, Part, Ring, Spot, Town, lat_e7, lon_e7
 
 STREET_CODE, STREET_NAME, STREET_NAME_EN = "BG", "百果街道", "Baiguo Sub-district"
@@ -52,7 +52,7 @@ def _row(
         code=code,
         path=f"{parent.path if parent else ''}{code}/",
         name=name,
-        name_key=name_key(name, 80),
+        name_key=build_name_key(name, 80),
         name_en=name_en,
         lat_e7=lat_e7(at) if at else None,
         lon_e7=lon_e7(at) if at else None,
@@ -129,6 +129,6 @@ def add_doors(ground: Ground, wanted: Iterable[tuple[str, str]]) -> None:
     for community, text in dict.fromkeys(wanted):
         number, _, code = text.partition("-")
         building = ground.buildings[(community, int(number))]
-        new[(community, text)] = _row(building, Kind.DOOR, code, door_name(building.name, "", code), None)
+        new[(community, text)] = _row(building, Kind.DOOR, code, format_door_name(building.name, "", code), None)
     Place.objects.bulk_create(new.values(), batch_size=2000)
     ground.doors |= new

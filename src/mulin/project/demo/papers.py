@@ -12,10 +12,10 @@ from mulin.apps.press.actions.issues import MOTTO, NAME, Shape
 from mulin.apps.press.models import Issue
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM
-from mulin.core.jobs.work import Work
+from mulin.core.jobs.work import JobRun
 from mulin.core.places.models import Place
-from mulin.core.places.queries import street
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import find_subdistrict
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 
 QUARTERS, QUARTER = 4, timedelta(days=91)
@@ -24,7 +24,7 @@ JOB = "demo.newspaper"
 
 def print_quarters(site: str, quarters: int) -> bool:
     """Print an issue for each recent quarter that has none; return False if the demo has no history."""
-    place = street()
+    place = find_subdistrict()
     last = Entry.objects.order_by("-seq").values_list("at", flat=True).first()
     if place is None or last is None:
         return False
@@ -35,7 +35,7 @@ def print_quarters(site: str, quarters: int) -> bool:
     days = list(own.values_list("day", flat=True))
     for back in reversed(range(quarters)):
         until = last - back * QUARTER
-        if all(abs(local_day(until) - day) > QUARTER / 2 for day in days):
+        if all(abs(to_local_date(until) - day) > QUARTER / 2 for day in days):
             _print(place, site, until)
     return True
 
@@ -50,10 +50,10 @@ def printed(site: str) -> str:
 def ask_for_issue(port: int) -> None:
     """Queue a job that prints the latest newspaper issue, unless an issue has been printed already."""
     if not Issue.objects.exclude(printed_at=None).exists():
-        jobs.ask(JOB, by=SYSTEM, now=timezone.now(), key=JOB, facts={"port": port})
+        jobs.enqueue_job(JOB, by=SYSTEM, now=timezone.now(), key=JOB, facts={"port": port})
 
 
-def _print_latest(work: Work) -> None:
+def _print_latest(work: JobRun) -> None:
     with work.held():
         print_quarters(f"http://127.0.0.1:{work.facts['port']}", 1)
 
@@ -64,7 +64,7 @@ def register() -> None:
 
 def _print(place: Place, site: str, until: datetime) -> None:
     """Lay out and print one newspaper issue as it would have been made at `until`."""
-    shape = Shape(name=NAME, day=local_day(until), motto=MOTTO, leaflet=True)
+    shape = Shape(name=NAME, day=to_local_date(until), motto=MOTTO, leaflet=True)
     issue = issues.begin(place=place, shape=shape, by=SYSTEM, now=until, since=until - QUARTER)
     Issue.objects.filter(pk=issue.pk).update(site=site)
     issues.lay_out(uuid=issue.uuid, version=issue.version, now=until)

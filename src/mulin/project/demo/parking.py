@@ -17,9 +17,9 @@ from mulin.apps.voice.actions import answering, judging
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Commitment, Evaluation
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.rules import Count
-from mulin.core.records.days import midnight
-from mulin.core.records.writing import writing
+from mulin.core.meetings.rules import ChannelCount
+from mulin.core.records.days import start_of_day
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 from mulin.project.demo.cast import CALLBACK
 from mulin.project.demo.gathering import NEXT_MORNING, WALL, Gathering, evening, neighbours
@@ -103,7 +103,7 @@ AGAIN = Owed(
 
 
 def _at(stage: Stage, day: int, minutes: int) -> datetime:
-    return midnight(day_of(stage.today, day)) + timedelta(minutes=minutes)
+    return start_of_day(day_of(stage.today, day)) + timedelta(minutes=minutes)
 
 
 def live(stage: Stage, story: Story) -> Iterator[datetime]:
@@ -157,7 +157,7 @@ def _hearing(stage: Stage, hearing: Gathering, matter: str) -> Iterator[datetime
         hearing.add_agenda_items([matter], "hear", now)
         hearing.add_to_roll(people, "representative", now, affected=7)
         hearing.invite_units(["XZ:property", "street:construction"], [], now)
-        meetings.send_material(number=hearing.number, order=1, text=MOTION, by=hearing.by, now=now)
+        meetings.publish_item_material(number=hearing.number, order=1, text=MOTION, by=hearing.by, now=now)
         hearing.announce_meeting(
             "香樟家园活动室", "草案贴在门口，听证以前谁都可以在边上写字。代表每幢楼推选，有车没车各半。", now
         )
@@ -195,7 +195,7 @@ def _council(stage: Stage, council: Gathering, matter: str) -> Iterator[datetime
         council.add_agenda_items([matter], "decide", now)
         council.add_to_roll(members, "member", now)
         council.invite_units(["XZ:property", "street:construction"], ["street:police"], now)
-        meetings.send_material(number=council.number, order=1, text=MOTION, by=council.by, now=now)
+        meetings.publish_item_material(number=council.number, order=1, text=MOTION, by=council.by, now=now)
         council.announce_meeting(
             "香樟家园议事厅", "听证会的六条意见都有了答复，附在后面。今晚表决。", now, "公告栏上的议事会通知"
         )
@@ -209,10 +209,10 @@ def _council(stage: Stage, council: Gathering, matter: str) -> Iterator[datetime
     lost = council.begins + timedelta(minutes=42)
     yield lost
     for seat in seats[-LEFT:]:
-        meetings.sign_out(number=council.number, seat=seat, by=council.by, now=lost)
+        meetings.sign_out_attendee(number=council.number, seat=seat, by=council.by, now=lost)
     yield (now := lost + timedelta(minutes=2))
     _refused(council, motion, now)
-    meetings.break_off(number=council.number, by=council.by, now=now)
+    meetings.adjourn_without_quorum(number=council.number, by=council.by, now=now)
     yield (now := _at(stage, FIRST + 1, 560))
     council.begins = evening(stage, SECOND)
     council.announce_meeting(
@@ -225,7 +225,9 @@ def _council(stage: Stage, council: Gathering, matter: str) -> Iterator[datetime
     yield (now := council.begins + timedelta(minutes=9))
     with council.batch_writes(now):
         room.close_debate(number=council.number, motion=motion, by=council.by, now=now)
-        room.count(number=council.number, motion=motion, counts=[Count("hand", 13, 3, 1)], by=council.by, now=now)
+        room.count(
+            number=council.number, motion=motion, counts=[ChannelCount("hand", 13, 3, 1)], by=council.by, now=now
+        )
         council.record_item_outcome(1, "表决通过。谁来办、哪天办完，写在决议里，张贴十五天。", now)
         council.close_meeting(now + timedelta(minutes=2))
     yield from _resolved(stage, council, motion, matter)
@@ -249,7 +251,9 @@ def _debated(stage: Stage, council: Gathering, seats: list[UUID]) -> Generator[d
 def _refused(council: Gathering, motion: UUID, now: datetime) -> None:
     """Try to count the vote without a quorum, and fail the build unless the refusal names 19:42."""
     try:
-        room.count(number=council.number, motion=motion, counts=[Count("hand", 12, 1, 0)], by=council.by, now=now)
+        room.count(
+            number=council.number, motion=motion, counts=[ChannelCount("hand", 12, 1, 0)], by=council.by, now=now
+        )
     except Refusal as refusal:
         if "19:42" not in str(refusal):
             raise
@@ -353,7 +357,7 @@ def _solved(stage: Stage, matter: str, voices: int) -> Iterator[datetime]:
     by = stage.cast.viewers[CALLBACK]
     for first in range(0, voices, CALLS):
         yield (now := now + CALLS * timedelta(minutes=11))
-        with writing(by=by, now=now):
+        with write_to_register(by=by, now=now):
             for index in range(first, min(first + CALLS, voices)):
                 solved = index % 9 != 4
                 judging.judge(

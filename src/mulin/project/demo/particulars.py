@@ -14,11 +14,11 @@ from datetime import date, datetime, timedelta
 from django.db import connection
 
 from mulin.core.people import encryption, mark_kinds
-from mulin.core.people.actions.mark_kinds import approve_kind, propose_kind
-from mulin.core.people.actions.marks import note_check
+from mulin.core.people.actions.mark_kinds import approve_mark_kind, propose_mark_kind
+from mulin.core.people.actions.marks import set_mark_checked
 from mulin.core.people.choices import HukouKind, Relation, Sex
 from mulin.core.people.models import IdentityNumber, Mark, MarkKind, Person
-from mulin.core.typed.identity_numbers import compute_check_digit
+from mulin.core.typed.identity_numbers import compute_identity_check_digit
 from mulin.project.demo.layout import COMMUNITIES
 from mulin.project.demo.names import MEN, MINORITY, WOMEN
 from mulin.project.demo.telling import Stage
@@ -99,12 +99,12 @@ def _list_numbers(people: Sequence[Person], now: datetime, by: str) -> Iterator[
             # The three-digit sequence number is odd for men and even for women, as in real identity numbers.
             first = f"{DISTRICT}{person.birth_date:%Y%m%d}{2 * born[person.birth_date] + (person.sex == Sex.MALE):03}"
             row = IdentityNumber(person=person, recorded_at=now, recorded_by=by)
-            yield encryption.encrypt(row, first + compute_check_digit(first))
+            yield encryption.encrypt_identity_number(row, first + compute_identity_check_digit(first))
 
 
 def _add_own_kind(stage: Stage, now: datetime) -> MarkKind:
     then = now - timedelta(days=340)
-    kind = propose_kind(
+    kind = propose_mark_kind(
         place=stage.ground.communities[SHOWN],
         name="空巢",
         purpose="子女不在身边的老两口，节日和极端天气时安排探访",
@@ -113,7 +113,7 @@ def _add_own_kind(stage: Stage, now: datetime) -> MarkKind:
         by=stage.cast.get_worker(SHOWN, 0),
         now=then,
     )
-    approve_kind(kind=kind, by=stage.cast.get_office_member(0), now=then + timedelta(days=1))
+    approve_mark_kind(kind=kind, by=stage.cast.get_office_member(0), now=then + timedelta(days=1))
     return kind
 
 
@@ -134,11 +134,15 @@ def insert(stage: Stage, *, seed: int, now: datetime) -> None:
             drawn += [Mark(person=one, kind=own.code) for one in home]
         for mark in drawn:
             checked_on = today - timedelta(days=chance.randint(5, 300))
-            note_check(mark, mark_kinds.SHIPPED.get(mark.kind, own), stage.cast.get_worker(code, 0), checked_on)
+            set_mark_checked(
+                mark, mark_kinds.BUILTIN_KINDS.get(mark.kind, own), stage.cast.get_worker(code, 0), checked_on
+            )
         marks += drawn
-    shown, alone = stage.ground.communities[SHOWN].path, mark_kinds.SHIPPED[mark_kinds.ALONE]
+    shown, alone = stage.ground.communities[SHOWN].path, mark_kinds.BUILTIN_KINDS[mark_kinds.ALONE]
     for mark in [one for one in marks if one.kind == alone.code and one.person.place_path.startswith(shown)][:3]:
-        note_check(mark, alone, stage.cast.get_worker(SHOWN, 0), today - timedelta(days=359))  # due within the week
+        set_mark_checked(
+            mark, alone, stage.cast.get_worker(SHOWN, 0), today - timedelta(days=359)
+        )  # due within the week
     people = [person for home in homes.values() for person in home]
     rows = [
         (

@@ -14,7 +14,7 @@ from types import MappingProxyType
 
 from mulin.core.people import search
 from mulin.core.people.models import Household, Person
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 from mulin.project.demo.layout import COMMUNITIES, Area, Town
 from mulin.project.demo.names import Names
 from mulin.project.demo.neighbourhood import Ground, add_doors
@@ -135,7 +135,7 @@ def insert(ground: Ground, households: Sequence[Sequence[Resident]], *, now: dat
             people.append(
                 Person(
                     name=resident.name,
-                    name_key=name_key(resident.name),
+                    name_key=build_name_key(resident.name),
                     household=row,
                     place=place,
                     place_path=place.path,
@@ -145,7 +145,7 @@ def insert(ground: Ground, households: Sequence[Sequence[Resident]], *, now: dat
                 )
             )
     Person.objects.bulk_create(people, batch_size=2000)
-    search.name_all(people)
+    search.index_people(people)
     found: dict[tuple[str, str], Person] = {}
     for person, resident in zip(people, (resident for home in households for resident in home), strict=True):
         found.setdefault((f"{resident.community} {resident.door}", resident.name), person)

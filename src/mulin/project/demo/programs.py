@@ -9,12 +9,12 @@ from typing import NamedTuple
 from mulin.apps.voice.actions import intake, posting
 from mulin.apps.voice.actions.posting import Post, fingerprint
 from mulin.apps.voice.queries.locating import locate
-from mulin.core.access.actions import make_key, revoke_key
+from mulin.core.access.actions import create_api_key, revoke_api_key
 from mulin.core.access.models import ApiKey
 from mulin.core.places.geometry import Point
 from mulin.core.places.models import Place
-from mulin.core.places.queries import street
-from mulin.core.records.days import midnight
+from mulin.core.places.queries import find_subdistrict
+from mulin.core.records.days import start_of_day
 from mulin.project.demo.cast import STEWARD
 from mulin.project.demo.telling import Stage
 
@@ -54,18 +54,18 @@ def _point(place: Place) -> Point | None:
 
 def live(stage: Stage, start: datetime, communities: set[str]) -> Iterator[datetime]:
     """Issue two API keys, revoke one, and submit the hotline app's reports with the other."""
-    whole, steward = street(), stage.cast.viewers[STEWARD]
+    whole, steward = find_subdistrict(), stage.cast.viewers[STEWARD]
     if whole is None:
         return
-    hotline = make_key(whole, name=HOTLINE, scope=ApiKey.Scope.POST, by=steward, now=start)
-    trial = make_key(whole, name=GONE, scope=ApiKey.Scope.TEST, by=steward, now=start)
-    revoke_key(trial.row, whole, by=steward, now=start)
+    hotline = create_api_key(whole, name=HOTLINE, scope=ApiKey.Scope.POST, by=steward, now=start)
+    trial = create_api_key(whole, name=GONE, scope=ApiKey.Scope.TEST, by=steward, now=start)
+    revoke_api_key(trial.row, whole, by=steward, now=start)
     stage.done += 3
     for report in REPORTS:
         if report.community not in communities:
             continue
         home = stage.ground.communities[report.community]
-        at = midnight(stage.today) - timedelta(days=report.days, hours=7, minutes=14)
+        at = start_of_day(stage.today) - timedelta(days=report.days, hours=7, minutes=14)
         yield at
         place, _sure = locate(whole, point=_point(home), address=home.name, address_id="")
         sent = Post(

@@ -9,9 +9,9 @@ from mulin.apps.deliberation import actions as room
 from mulin.apps.deliberation.queries.ticking import Ticked
 from mulin.core import costs
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.rules import Count
+from mulin.core.meetings.rules import ChannelCount
 from mulin.core.meetings.rules.statutory import POSTING_DAYS
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.project.demo.gathering import NEXT_MORNING, WALL, Gathering, evening, neighbours
 from mulin.project.demo.telling import Stage
 
@@ -31,8 +31,8 @@ def council(stage: Stage) -> Iterator[datetime]:
     held.create_meeting("council", "今年的零修费怎么用", now)
     number = held.number
     with held.batch_writes(now):
-        meetings.add_item(number=number, title=TITLE, purpose="decide", by=by, now=now)
-        meetings.send_material(number=number, order=1, text=OPTIONS, by=by, now=now)
+        meetings.add_agenda_item(number=number, title=TITLE, purpose="decide", by=by, now=now)
+        meetings.publish_item_material(number=number, order=1, text=OPTIONS, by=by, now=now)
         held.add_to_roll(members, "member", now)
         held.announce_meeting("银杏里社区议事厅", "五样都问过价，钱不够都办。先勾一勾，再表决。", now)
     yield (now := held.begins)
@@ -42,19 +42,25 @@ def council(stage: Stage) -> Iterator[datetime]:
     yield (now := now + timedelta(minutes=25))
     with held.batch_writes(now):
         room.list_options(
-            number=number, item=1, money=MONEY, options=costs.options(OPTIONS, MONEY), most=3, by=by, now=now
+            number=number,
+            item=1,
+            money=MONEY,
+            options=costs.parse_costed_options(OPTIONS, MONEY),
+            most=3,
+            by=by,
+            now=now,
         )
         text = Ticked(TITLE, room.type_slips(number=number, item=1, text="\n".join(SLIPS), by=by, now=now)).motion
         motion = room.move(number=number, item=1, text=text, mover=seats[0], by=by, now=now).uuid
         room.second(number=number, motion=motion, seat=seats[1], by=by, now=now)
         room.close_debate(number=number, motion=motion, by=by, now=now)
-        room.count(number=number, motion=motion, counts=[Count("hand", 8, 0, 1)], by=by, now=now)
+        room.count(number=number, motion=motion, counts=[ChannelCount("hand", 8, 0, 1)], by=by, now=now)
         held.record_item_outcome(1, text, now)
         held.close_meeting(now)
     yield (now := held.begins + NEXT_MORNING)
     resolved = room.resolve(number=number, motion=motion, by=by, now=now)
     decision, owner = resolved.thread.number, stage.cast.groups["YX:committee"]
-    due = local_day(now) + timedelta(days=30)
+    due = to_local_date(now) + timedelta(days=30)
     room.set_duty(number=decision, owner=owner, what="请师傅做完这几样，贴出发票", due=due, by=by, now=now)
     room.post(number=decision, where=WALL, by=by, now=now)
     held.post_drafted_minutes(now)

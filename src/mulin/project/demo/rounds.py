@@ -17,7 +17,7 @@ from mulin.apps.care.models import Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.queries.week import HOURS, SATURDAY
 from mulin.apps.care.rules.codes import NOT_MET, SLOTS, split
 from mulin.core.gate import Viewer
-from mulin.core.records.days import ZONE, local_day
+from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import Refusal
 from mulin.project.demo.cast import CALLBACK
 from mulin.project.demo.schedule import YEAR, day_of
@@ -76,8 +76,8 @@ class Rounds:
         pairs = list(rows.select_related("person", "helper__person").order_by("next_due", "pk"))
         if last and len(pairs) > 2 * FORGOTTEN:
             del pairs[:FORGOTTEN]
-        if made := self._plan_visits(pairs, hours(local_day(now)), now):
-            typed = datetime.combine(local_day(now) + timedelta(days=DAYS + 1), time(11), ZONE)
+        if made := self._plan_visits(pairs, hours(to_local_date(now)), now):
+            typed = datetime.combine(to_local_date(now) + timedelta(days=DAYS + 1), time(11), ZONE)
             self.schedule_at(typed, partial(self._enter_visit_receipts, made, last=last))
 
     def _plan_visits(self, pairs: Sequence[Pair], times: Sequence[tuple[str, datetime]], now: datetime) -> list[Visit]:
@@ -131,7 +131,7 @@ class Rounds:
 
     def _reschedule_missed_visit(self, pair: int, now: datetime) -> None:
         rows = Pair.objects.filter(pk=pair, state=Pair.State.ACTIVE).select_related("person", "helper__person")
-        for visit in self._plan_visits(list(rows), hours(local_day(now)), now):
+        for visit in self._plan_visits(list(rows), hours(to_local_date(now)), now):
             self.schedule_at(visit.starts_at + timedelta(minutes=3), partial(self._record_visit_by_phone, visit))
 
     def _record_visit_by_phone(self, visit: Visit, now: datetime) -> None:

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from datetime import UTC, date, datetime, timedelta
 from typing import Literal
 
-from mulin.core.records.days import midnight
+from mulin.core.records.days import start_of_day
 from mulin.project.demo.stories import Said, Step, Story
 
 YEAR = 365  # the day of building, counted from the beginning of the demo's year
@@ -43,7 +43,7 @@ def beats(story: Story, today: date) -> list[Beat]:
     for day in sorted(by_day):
         minute = chance.randint(495, 615)  # a quarter past eight to a quarter past ten
         for beat in by_day[day]:
-            at = midnight(day_of(today, day)) + timedelta(minutes=minute, seconds=chance.randint(0, 59))
+            at = start_of_day(day_of(today, day)) + timedelta(minutes=minute, seconds=chance.randint(0, 59))
             timed.append(Beat(at, beat.what, beat.voice, beat.step))
             minute += _pause(story, beat, chance)
     decided = iter([_evening_before(beat.at) for beat in timed if beat.step and beat.step.do == "meeting_done"])
@@ -57,7 +57,7 @@ def beats(story: Story, today: date) -> list[Beat]:
 
 def _evening_before(minuted: datetime) -> datetime:
     """Return 19:00 on the evening before a meeting's minutes are written."""
-    return midnight(minuted.date()) - timedelta(hours=5)
+    return start_of_day(minuted.date()) - timedelta(hours=5)
 
 
 def _pause(story: Story, beat: Beat, chance: random.Random) -> int:
@@ -96,7 +96,7 @@ def _ordered(story: Story) -> Iterator[tuple[int, Beat]]:
 
 def heard_at(said: Said, recorded: datetime, chance: random.Random) -> datetime:
     """Return when a voice was heard: at or before the time of recording, depending on its channel."""
-    morning = midnight(recorded.date())
+    morning = start_of_day(recorded.date())
     if said.channel in {"talk", "diary"}:
         return morning - timedelta(hours=24 - chance.randint(15, 20))
     if said.channel in {"box", "paper"}:

@@ -17,10 +17,10 @@ from mulin.apps.surveys.queries.surveys import code_of
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.questions import Question
 from mulin.apps.surveys.rules.results import K
-from mulin.core.gate import PASSER_BY, Viewer
+from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import midnight
+from mulin.core.records.days import start_of_day
 from mulin.project.demo.schedule import day_of
 from mulin.project.demo.telling import Stage
 
@@ -73,7 +73,7 @@ WORDS = ("楼下有个食堂就好了", "想有人教教手机", "晚上路灯�
 
 
 def _at(stage: Stage, day: int, minutes: int) -> datetime:
-    return midnight(day_of(stage.today, day)) + timedelta(minutes=minutes)
+    return start_of_day(day_of(stage.today, day)) + timedelta(minutes=minutes)
 
 
 def _prepare(
@@ -169,7 +169,7 @@ def _ask(stage: Stage, number: str, questions: Sequence[Question], days: range) 
                 code=code_of(row),
                 filled=_fill(questions, chance, ticking),
                 door=door,
-                by=PASSER_BY if door == Door.WEB else worker,
+                by=ANONYMOUS if door == Door.WEB else worker,
                 now=now,
                 proxy=door in {Door.PHONE, Door.COUNTER},
             )

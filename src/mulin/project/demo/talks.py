@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 from uuid import UUID
 
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from mulin.project.demo.gathering import NEXT_MORNING, Gathering, evening, neighbours
 from mulin.project.demo.stories import read
 from mulin.project.demo.telling import Stage, number_of
@@ -98,7 +98,7 @@ def live(stage: Stage, talk: Talk) -> Iterator[datetime]:
     held, ends = Gathering(stage, talk.community, begins), begins + sum(map(_length, talk.items), CLOSING)
     if talk.day < RECENT:  # one transaction in place of five, for a quick first start
         yield ends
-        with writing(by=held.by, now=ends):
+        with write_to_register(by=held.by, now=ends):
             held.create_meeting("talk", talk.title, ends)
             with held.batch_writes(ends):
                 _called(held, talk, ends)

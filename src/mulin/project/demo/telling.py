@@ -16,13 +16,14 @@ from mulin.apps.voice.models import CallRequest, Matter
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.categories import USUAL
 from mulin.apps.voice.rules.pausing import PAUSES
-from mulin.core.gate import PASSER_BY, Viewer
-from mulin.core.groups.models import Group, Level
-from mulin.core.groups.queries import officers
+from mulin.core.gate import ANONYMOUS as PASSER_BY
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import EscalationLevel, Group
+from mulin.core.groups.queries import list_office_holders
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.actions.calling import waiting_for
+from mulin.core.meetings.actions.calling import find_pending_meeting
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day, midnight
+from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.models import Once
 from mulin.project.demo.cast import CALLBACK, Cast
 from mulin.project.demo.neighbourhood import Ground
@@ -74,7 +75,7 @@ class Telling:
         self.story, self.stage, self.cast = story, stage, stage.cast
         self.chance = random.Random(f"telling {story.key}")  # noqa: S311
         self.turn = zlib.crc32(story.key.encode())
-        self.now = midnight(stage.today)
+        self.now = start_of_day(stage.today)
         self.numbers: dict[int, str] = {}
         self.recorders: dict[int, str] = {}
         self.owners: set[Group] = set()
@@ -130,7 +131,7 @@ class Telling:
         return self.cast.get_unit_responder(self.held.holder, self.turn)
 
     def _get_step_date(self, step: Step, name: str) -> date:
-        return local_day(self.now) + timedelta(days=int(step.fact[name]))
+        return to_local_date(self.now) + timedelta(days=int(step.fact[name]))
 
     def _perform_event(self, beat: Beat) -> None:
         if beat.what == "voice":
@@ -347,7 +348,7 @@ class Telling:
         """
         if how == "slip":
             return Viewer(slips=frozenset({self.numbers[who]}))
-        if any(owner.level >= Level.COMMUNITY for owner in self.owners):
+        if any(owner.level >= EscalationLevel.COMMUNITY for owner in self.owners):
             return self.cast.viewers[CALLBACK]
         return self.cast.get_other_colleague(self.community, self.recorders[who])
 
@@ -402,12 +403,12 @@ class Telling:
             raise BadStory(f"{self.story.key}: {self.held.phase} {self.held.outcome}")
 
     def _step_meeting(self, step: Step, beat: Beat) -> None:
-        meeting = waiting_for(self.number)
+        meeting = find_pending_meeting(self.number)
         if meeting is None:
             raise BadStory(f"{self.story.key}: no meeting was asked for")
         self.meeting_number = meeting.thread.number
         self.gathering = (beat.meeting_at or self.now + timedelta(days=7)).replace(second=0)
-        meetings.call(
+        meetings.call_meeting(
             number=self.meeting_number,
             title=step.text("title"),
             notice=step.text(),
@@ -422,13 +423,15 @@ class Telling:
         by, number = self.cast.get_office_member(self.turn), self.meeting_number
         came = self.gathering + timedelta(minutes=3)
         committee = self.cast.groups[f"{self.community}:committee"]
-        for office in officers(committee, local_day(self.now)):
-            meetings.sign_in(number=number, office=office, at=came, by=by, now=self.now)
+        for office in list_office_holders(committee, to_local_date(self.now)):
+            meetings.sign_in_attendee(number=number, office=office, at=came, by=by, now=self.now)
         for said in (self.story.first, *self.story.also):
             if said.speaker:
-                meetings.sign_in(number=number, person=self.stage.get_speaker(said), at=came, by=by, now=self.now)
+                meetings.sign_in_attendee(
+                    number=number, person=self.stage.get_speaker(said), at=came, by=by, now=self.now
+                )
                 self.stage.done += 1
-        meetings.dispose(number=number, order=1, text=step.text(), by=by, now=self.now)
-        meetings.close(number=number, summary=step.text(), by=by, now=self.now)
+        meetings.record_item_result(number=number, order=1, text=step.text(), by=by, now=self.now)
+        meetings.close_meeting(number=number, summary=step.text(), by=by, now=self.now)
         self.held.refresh_from_db()
         self.stage.done += 3

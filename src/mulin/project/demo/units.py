@@ -8,27 +8,27 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.voice.actions.routes import add_route
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.actions import appoint, found_group
-from mulin.core.groups.models import Group, Kind
-from mulin.core.records.days import local_day
+from mulin.core.groups.actions import appoint_to_office, create_group
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.records.days import to_local_date
 from mulin.project.demo.layout import COMMUNITIES
 from mulin.project.demo.neighbourhood import STREET_NAME, STREET_NAME_EN, Ground
 
 OFFICE = "street:office"
 OF_THE_STREET = (
-    ("construction", Kind.BUREAU, "城建办", "Construction Office"),
-    ("civil", Kind.BUREAU, "民政办", "Civil Affairs Office"),
-    ("environment", Kind.UNIT, "环卫所", "Sanitation Station"),
-    ("police", Kind.UNIT, "派出所", "Police Station"),
-    ("water", Kind.UNIT, "自来水营业所", "Water Company Branch"),
-    ("power", Kind.UNIT, "供电服务站", "Power Service Station"),
-    ("gas", Kind.UNIT, "燃气服务站", "Gas Service Station"),
-    ("culture", Kind.BUREAU, "文化站", "Culture Station"),
-    ("clinic", Kind.UNIT, "社区卫生服务中心", "Community Health Centre"),
-    ("bus", Kind.UNIT, "公交公司线路部", "Bus Company Routes Office"),
-    ("market", Kind.UNIT, "百果菜市场管理处", "Baiguo Market Management"),
-    ("river", Kind.UNIT, "河道管护队", "River Care Team"),
-    ("volunteers", Kind.UNIT, "义工联合会", "Federation of Volunteers"),
+    ("construction", GroupKind.BUREAU, "城建办", "Construction Office"),
+    ("civil", GroupKind.BUREAU, "民政办", "Civil Affairs Office"),
+    ("environment", GroupKind.UNIT, "环卫所", "Sanitation Station"),
+    ("police", GroupKind.UNIT, "派出所", "Police Station"),
+    ("water", GroupKind.UNIT, "自来水营业所", "Water Company Branch"),
+    ("power", GroupKind.UNIT, "供电服务站", "Power Service Station"),
+    ("gas", GroupKind.UNIT, "燃气服务站", "Gas Service Station"),
+    ("culture", GroupKind.BUREAU, "文化站", "Culture Station"),
+    ("clinic", GroupKind.UNIT, "社区卫生服务中心", "Community Health Centre"),
+    ("bus", GroupKind.UNIT, "公交公司线路部", "Bus Company Routes Office"),
+    ("market", GroupKind.UNIT, "百果菜市场管理处", "Baiguo Market Management"),
+    ("river", GroupKind.UNIT, "河道管护队", "River Care Team"),
+    ("volunteers", GroupKind.UNIT, "义工联合会", "Federation of Volunteers"),
 )
 PROPERTY_NAMES = {
     "GH": "桂花新村物业",
@@ -78,7 +78,7 @@ def divide(ground: Ground, groups: dict[str, Group], *, by: Viewer, now: datetim
             place=place,
             category=category,
             unit=unit,
-            starts_on=local_day(now),
+            starts_on=to_local_date(now),
             source=gettext_noop("街道分工会定的（演示）"),
             by=by,
             now=now,
@@ -89,9 +89,9 @@ def divide(ground: Ground, groups: dict[str, Group], *, by: Viewer, now: datetim
 def found(ground: Ground, now: datetime) -> dict[str, Group]:
     """Create the office, units, committees and property companies, and return the groups by key."""
     groups = {
-        OFFICE: found_group(
+        OFFICE: create_group(
             key=OFFICE,
-            kind=Kind.OFFICE,
+            kind=GroupKind.OFFICE,
             name=f"{STREET_NAME}办事处",
             name_en=f"{STREET_NAME_EN} Office",
             place=ground.street,
@@ -102,17 +102,17 @@ def found(ground: Ground, now: datetime) -> dict[str, Group]:
         )
     }
     for title, leader in LEADERS:
-        appoint(
+        appoint_to_office(
             group=groups[OFFICE],
             title=title,
             holder_name=leader,
-            starts_on=local_day(now) - timedelta(days=300),
+            starts_on=to_local_date(now) - timedelta(days=300),
             by=SYSTEM,
             now=now,
         )
     for index, (name, kind, title, title_en) in enumerate(OF_THE_STREET):
         key = f"street:{name}"
-        groups[key] = found_group(
+        groups[key] = create_group(
             key=key,
             kind=kind,
             name=title,
@@ -120,15 +120,15 @@ def found(ground: Ground, now: datetime) -> dict[str, Group]:
             place=ground.street,
             by=SYSTEM,
             now=now,
-            parent=groups[OFFICE] if kind == Kind.BUREAU else None,
+            parent=groups[OFFICE] if kind == GroupKind.BUREAU else None,
             phone=f"000-0000-{index + 201:04d}",
         )
     for plan in COMMUNITIES:
         place = ground.communities[plan.code]
         committee = "村委会" if plan.village else "居委会"
-        groups[f"{plan.code}:committee"] = chosen = found_group(
+        groups[f"{plan.code}:committee"] = chosen = create_group(
             key=f"{plan.code}:committee",
-            kind=Kind.COMMITTEE,
+            kind=GroupKind.COMMITTEE,
             name=place.name.removesuffix("村") + committee if plan.village else place.name + committee,
             name_en=f"{place.name_en} Committee",
             place=place,
@@ -137,19 +137,19 @@ def found(ground: Ground, now: datetime) -> dict[str, Group]:
             phone=place.phone,
             hours="周一到周六 8:00–17:30",
         )
-        appoint(
+        appoint_to_office(
             group=chosen,
             title=gettext_noop("主任"),
             holder_name=CHAIRS[plan.code],
-            starts_on=local_day(now) - timedelta(days=1280),
-            ends_on=local_day(now) + timedelta(days=545),  # five years, of which half a year is left today
+            starts_on=to_local_date(now) - timedelta(days=1280),
+            ends_on=to_local_date(now) + timedelta(days=545),  # five years, of which half a year is left today
             by=SYSTEM,
             now=now,
         )
         if plan.code in PROPERTY_NAMES:
-            groups[f"{plan.code}:property"] = found_group(
+            groups[f"{plan.code}:property"] = create_group(
                 key=f"{plan.code}:property",
-                kind=Kind.PROPERTY,
+                kind=GroupKind.PROPERTY,
                 name=PROPERTY_NAMES[plan.code],
                 name_en=f"{place.name_en.removesuffix(' Community')} Property Management",
                 place=place,

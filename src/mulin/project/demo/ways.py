@@ -21,7 +21,11 @@ def insert(ground: Ground, *, now: datetime) -> None:
     town = ground.town
     raw = survey(town)
     Survey.objects.create(
-        source="编出来的路网", ways=len(raw.flags), data=walking.pack(raw), added_by=SYSTEM.ref, added_at=now
+        source="编出来的路网",
+        ways=len(raw.flags),
+        data=walking.serialize_walking_network(raw),
+        added_by=SYSTEM.ref,
+        added_at=now,
     )
     rows: list[Facility] = []
     for code, table in tomllib.loads(DATA.read_text(encoding="utf-8")).items():
@@ -46,4 +50,4 @@ def insert(ground: Ground, *, now: datetime) -> None:
                 )
             )
     Facility.objects.bulk_create(rows)
-    walking.changed()
+    walking.invalidate_walking_map()

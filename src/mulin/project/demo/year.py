@@ -16,14 +16,14 @@ from mulin.apps.voice.actions import clocks, intake, judging
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.clock import STEPS
-from mulin.core.access.actions import issue_card
-from mulin.core.access.actions.cards import resident_login
-from mulin.core.access.viewers import viewer_of
-from mulin.core.gate import PASSER_BY
+from mulin.core.access.actions import issue_neighbour_card
+from mulin.core.access.actions.cards import get_or_create_resident_login
+from mulin.core.access.viewers import build_login_viewer
+from mulin.core.gate import ANONYMOUS
 from mulin.core.notifications import actions as notifications
-from mulin.core.notifications.models import HERE, Notification, Pace, Way
+from mulin.core.notifications.models import RECIPIENT_NOT_DEPARTED, Channel, Notification, Pace
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day, midnight, seal_day
+from mulin.core.records.days import record_daily_checksum, start_of_day, to_local_date
 from mulin.project.demo import (
     activities,
     ahead,
@@ -94,10 +94,10 @@ class Clock:
         self._run_nightly_jobs(until, progress)
 
     def _run_nightly_jobs(self, at: datetime, progress: Callable[[datetime], None]) -> None:
-        while local_day(self.now) < local_day(at):
-            night = midnight(local_day(self.now) + timedelta(days=1)) + AFTER_MIDNIGHT
+        while to_local_date(self.now) < to_local_date(at):
+            night = start_of_day(to_local_date(self.now) + timedelta(days=1)) + AFTER_MIDNIGHT
             self.now = night
-            left = (self.today - local_day(night)).days
+            left = (self.today - to_local_date(night)).days
             if left < LAST or left % EVERY == 0 or left == YEAR - 1:
                 tick(night)
             else:
@@ -107,7 +107,7 @@ class Clock:
 
 def short_night(now: datetime) -> None:
     """Run only the nightly jobs whose date shows in the register; the others wait for the next full tick."""
-    today = local_day(now)
+    today = to_local_date(now)
     running = Matter.objects.filter(closed_at=None).values_list("window_ends", "paused_until", "due_at", "told")
     if any(ends and ends <= now for ends, _paused, _due, _told in running):
         judging.close_windows(now=now)
@@ -115,7 +115,7 @@ def short_night(now: datetime) -> None:
         clocks.end_pauses(now=now)
     if any(due and due <= now and told < len(STEPS) for _ends, _paused, due, told in running):
         clocks.tell_late(now=now)
-    seal_day(today - timedelta(days=1), now=now)
+    record_daily_checksum(today - timedelta(days=1), now=now)
 
 
 @cache
@@ -133,7 +133,7 @@ def running() -> tuple[Story, ...]:
 def live(stage: Stage, told: Sequence[Story], *, progress: Callable[[datetime], None]) -> None:
     """Simulate the whole demo year, up to 7:30 on the day of the build."""
     today = stage.today
-    clock = Clock(midnight(day_of(today, 0)), today)
+    clock = Clock(start_of_day(day_of(today, 0)), today)
     give_cards(stage, told, now=clock.now)
     for story in told:
         clock.add_timeline(Telling(story, stage).run_story())
@@ -165,10 +165,10 @@ def live(stage: Stage, told: Sequence[Story], *, progress: Callable[[datetime], 
         clock.add_timeline(play)
     for play in (*associations.live(stage, small.communities), *activities.live(stage, small.communities)):
         clock.add_timeline(play)
-    clock.run_until(midnight(today) + MORNING, progress)
-    governing.arrange(stage, midnight(today) + MORNING)
-    elections.today(stage, midnight(today) + MORNING)
-    tick(midnight(today) + MORNING)
+    clock.run_until(start_of_day(today) + MORNING, progress)
+    governing.arrange(stage, start_of_day(today) + MORNING)
+    elections.today(stage, start_of_day(today) + MORNING)
+    tick(start_of_day(today) + MORNING)
 
 
 def gathered(stage: Stage, told: Sequence[Story], communities: set[str]) -> Iterator[Play]:
@@ -190,22 +190,26 @@ def gathered(stage: Stage, told: Sequence[Story], communities: set[str]) -> Iter
 
 def passing_word(stage: Stage, start: datetime) -> Play:
     """Seed the Friday rounds in which workers phone or visit residents who are waiting for news."""
-    friday = local_day(start) + timedelta(days=(4 - local_day(start).weekday()) % 7)
+    friday = to_local_date(start) + timedelta(days=(4 - to_local_date(start).weekday()) % 7)
     workers = [viewer for name, viewer in sorted(stage.cast.viewers.items()) if name.endswith("-worker")]
     oldest = [one for one in stage.people.values() if one.birth_year and one.birth_year < friday.year - 90]
     for worker in workers:  # those over ninety like it better when somebody comes
         for person in oldest:
             if worker.can("people.edit", person.place_path):
-                notifications.wish(person=person, way=Way.VISIT, address="", pace=Pace.ONCE, by=worker, now=start)
+                notifications.set_notification_preference(
+                    person=person, way=Channel.VISIT, address="", pace=Pace.ONCE, by=worker, now=start
+                )
                 stage.done += 1
     while friday < stage.today:
-        now = midnight(friday) + timedelta(hours=16)
+        now = start_of_day(friday) + timedelta(hours=16)
         yield now
-        waiting = Notification.objects.filter(HERE, done_at=None, way__in=notifications.LISTED)
+        waiting = Notification.objects.filter(
+            RECIPIENT_NOT_DEPARTED, done_at=None, way__in=notifications.MANUAL_CHANNELS
+        )
         homes = dict(waiting.values_list("number", "place_path"))
         for worker in workers:
             if numbers := [number for number, path in homes.items() if worker.can("people.edit", path)]:
-                notifications.told(numbers=numbers, reached=True, by=worker, now=now)
+                notifications.record_contact_attempt(numbers=numbers, reached=True, by=worker, now=now)
                 stage.done += 1
         friday += timedelta(days=14 if (stage.today - friday).days < 90 else 28)
 
@@ -219,9 +223,9 @@ def give_cards(stage: Stage, told: Sequence[Story], *, now: datetime) -> None:
             if any(community == said.community for community, _ in stage.cards):
                 continue
             worker = stage.cast.get_worker(said.community, 0)
-            issue_card(stage.get_speaker(said), by=worker, now=now, pin=CARDS[said.community])
-            login = resident_login(stage.get_speaker(said), now=now)
-            stage.cards[name] = viewer_of(login, today=local_day(now))
+            issue_neighbour_card(stage.get_speaker(said), by=worker, now=now, pin=CARDS[said.community])
+            login = get_or_create_resident_login(stage.get_speaker(said), now=now)
+            stage.cards[name] = build_login_viewer(login, today=to_local_date(now))
             stage.done += 1
 
 
@@ -257,7 +261,7 @@ class Small:
         if stack is not None:
             worker = self.stage.cast.get_worker(raw["community"], 0)
         slip = intake.record(
-            by=PASSER_BY if web else worker,
+            by=ANONYMOUS if web else worker,
             now=now,
             words=raw["words"],
             channel=raw["channel"],
@@ -275,7 +279,9 @@ class Small:
     def seed_handled_voice(self, index: int, raw: dict[str, Any]) -> Play:
         """Seed a voice that is answered, referred or withdrawn shortly after it is recorded."""
         chance = random.Random(f"answered {index}")  # noqa: S311
-        at = midnight(day_of(self.stage.today, raw["day"])) + timedelta(minutes=chance.randint(510, 990), seconds=index)
+        at = start_of_day(day_of(self.stage.today, raw["day"])) + timedelta(
+            minutes=chance.randint(510, 990), seconds=index
+        )
         yield at
         number = self._record_voice(raw, f"small-{index}", index, at, None)
         then = at + timedelta(minutes=raw["after"])
@@ -291,7 +297,7 @@ class Small:
 
     def seed_unhandled_voice(self, index: int, raw: dict[str, Any]) -> Play:
         """Seed a voice recorded since yesterday afternoon that nobody has handled yet."""
-        at = midnight(self.stage.today) + MORNING - timedelta(minutes=raw["before"])
+        at = start_of_day(self.stage.today) + MORNING - timedelta(minutes=raw["before"])
         yield at
         stack = uuid.uuid5(uuid.NAMESPACE_OID, "a stack not finished") if raw.get("stack") else None
         self._record_voice(raw, f"waiting-{index}", index, at, stack)
@@ -299,10 +305,10 @@ class Small:
 
 def beginning(today: date) -> datetime:
     """Return 9:00 on the day before the demo year starts, when its offices and logins are created."""
-    return midnight(day_of(today, 0)) - timedelta(days=1) + timedelta(hours=9)
+    return start_of_day(day_of(today, 0)) - timedelta(days=1) + timedelta(hours=9)
 
 
 def latest_morning(now: datetime) -> datetime:
     """Return the most recent 7:30 that has passed, which is when the demo year ends."""
-    morning = midnight(local_day(now)) + MORNING
-    return morning if morning <= now else midnight(local_day(now) - timedelta(days=1)) + MORNING
+    morning = start_of_day(to_local_date(now)) + MORNING
+    return morning if morning <= now else start_of_day(to_local_date(now) - timedelta(days=1)) + MORNING

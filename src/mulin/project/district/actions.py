@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 from mulin.core import jobs
 from mulin.core.gate import Viewer
 from mulin.core.jobs.models import Job
-from mulin.core.refusals import Refusal, at_most, need
+from mulin.core.refusals import Refusal, require, require_max_length
 from mulin.project.district import fetching, reading
 from mulin.project.district.addresses import read_address, read_token
 from mulin.project.district.client import NoAnswerError
@@ -36,7 +36,7 @@ class NoAnswer(Refusal):
 
 def need_district() -> None:
     """Refuse unless this is a district installation; a sub-district never queries another installation."""
-    need(settings.MULIN_DISTRICT, _("这套睦邻不是区级的。请先在设置里写上 MULIN_DISTRICT=1，再重新启动。"))
+    require(settings.MULIN_DISTRICT, _("这套睦邻不是区级的。请先在设置里写上 MULIN_DISTRICT=1，再重新启动。"))
 
 
 def _identify(address: str, token: str) -> dict[str, Any]:
@@ -49,13 +49,13 @@ def _identify(address: str, token: str) -> dict[str, Any]:
 
 def _need_free(address: str, street: Street | None) -> None:
     other = Street.objects.filter(address=address, removed_at=None).exclude(pk=street.pk if street else 0).first()
-    need(other is None, _("这个地址现在登记的是%(name)s。请先更改它的地址，或者移除它。") % {"name": other})
+    require(other is None, _("这个地址现在登记的是%(name)s。请先更改它的地址，或者移除它。") % {"name": other})
 
 
 def _get_listed(street: Street) -> Street:
     """Reload a sub-district's row, refusing if it was removed; the caller holds the district lock."""
     found = Street.objects.get(pk=street.pk)
-    need(found.removed_at is None, _("这个街道已经移除了。"))
+    require(found.removed_at is None, _("这个街道已经移除了。"))
     return found
 
 
@@ -105,13 +105,13 @@ def move_street(*, street: Street, address: str, token: str = "", by: Viewer, no
     """Change a sub-district's URL if the same installation answers there; without `token` the old one is used."""
     need_whole(by, RUN)
     address, token = read_address(address), read_token(token) if token else reading.decrypt_token(street)
-    need(street.removed_at is None, _("这个街道已经移除了。"))
-    need(token, Problem.KEY_LOST.label)
+    require(street.removed_at is None, _("这个街道已经移除了。"))
+    require(token, Problem.KEY_LOST.label)
     _need_free(address, street)  # before asking: another street is not sent this one's token
     status = _identify(address, token)
     with acting(by, now) as acts:
         street = _get_listed(street)
-        need(
+        require(
             status["identity"] == street.identity,
             _("这个地址回答的是%(name)s，它的台账和这个街道的不是同一本。") % {"name": status["name"]},
         )
@@ -126,11 +126,13 @@ def replace_token(*, street: Street, token: str, by: Viewer, now: datetime) -> N
     """Store a new API token if the sub-district accepts it; a different register answering raises an alarm."""
     need_whole(by, RUN)
     token = read_token(token)
-    need(street.removed_at is None, _("这个街道已经移除了。"))
+    require(street.removed_at is None, _("这个街道已经移除了。"))
     status = _identify(street.address, token)
     with acting(by, now) as acts:
         street = _get_listed(street)
-        need(not Street.objects.filter(identity=status["identity"]).exclude(pk=street.pk).exists(), Problem.OTHER.label)
+        require(
+            not Street.objects.filter(identity=status["identity"]).exclude(pk=street.pk).exists(), Problem.OTHER.label
+        )
         street.token = reading.encrypt_token(token)
         _save(street)
         acts.add_entry("district.rekeyed", street=str(street.uuid))
@@ -166,19 +168,21 @@ def ask_reading(*, streets: Sequence[Street] = (), by: Viewer, now: datetime) ->
     """Queue an immediate poll of the given sub-districts, or of all."""
     need_whole(by, SEE, RUN)
     need_district()
-    return jobs.ask(reading.JOB, by=by, now=now, facts={"streets": [one.pk for one in streets]} if streets else {})
+    return jobs.enqueue_job(
+        reading.JOB, by=by, now=now, facts={"streets": [one.pk for one in streets]} if streets else {}
+    )
 
 
 def acknowledge_alarm(*, alarm: Alarm, reason: str, by: Viewer, now: datetime) -> None:
     """Acknowledge an alarm with a reason; the alarm is kept, and the register records the reason's hash."""
     need_whole(by, SEE, RUN)
-    reason = at_most(reason.strip(), REASON)
-    need(reason, _("请写明查到的原因。"))
+    reason = require_max_length(reason.strip(), REASON)
+    require(reason, _("请写明查到的原因。"))
     with acting(by, now) as acts:
         alarm = Alarm.objects.get(pk=alarm.pk)
         if (alarm.acknowledged_by, alarm.reason) == (by.ref, reason):
             return
-        need(alarm.acknowledged_at is None, _("这条告警已经确认过了，原因不能再改。"))
+        require(alarm.acknowledged_at is None, _("这条告警已经确认过了，原因不能再改。"))
         alarm.acknowledged_at, alarm.acknowledged_by, alarm.reason = now, by.ref, reason
         alarm.save()
         acts.add_entry(
@@ -189,11 +193,11 @@ def acknowledge_alarm(*, alarm: Alarm, reason: str, by: Viewer, now: datetime) -
 def send_card(*, card: MethodCard, streets: Sequence[Street], by: Viewer, now: datetime) -> None:
     """Queue a method card for delivery to other sub-districts, skipping those already sent this revision."""
     need_whole(by, SEE)
-    need(streets, _("请选择至少一个街道。"))
-    need(all(one.pk != card.street_id for one in streets), _("这条工作法就是这个街道的。"))
+    require(streets, _("请选择至少一个街道。"))
+    require(all(one.pk != card.street_id for one in streets), _("这条工作法就是这个街道的。"))
     with transaction.atomic():
         lock_district()
-        need(MethodCard.objects.filter(pk=card.pk).exists(), _("这条工作法已被街道撤回。"))
+        require(MethodCard.objects.filter(pk=card.pk).exists(), _("这条工作法已被街道撤回。"))
         sent = card.deliveries.filter(revision__gte=card.revision).exclude(state=OfferState.UNREADABLE)
         done = set(sent.values_list("street", flat=True))
         wanted = [_get_listed(one) for one in streets if one.pk not in done]

@@ -8,8 +8,8 @@ from urllib.parse import urlsplit
 
 from django.utils.translation import gettext as _
 
-from mulin.core.refusals import Refusal, need
-from mulin.core.typed import plain
+from mulin.core.refusals import Refusal, require
+from mulin.core.typed import normalize_input
 
 PORTS = {"https": 443, "http": 80}
 LONGEST = 200
@@ -31,20 +31,22 @@ def read_address(typed: str) -> str:
     """
     unreadable = _("地址写得不对。请从浏览器的地址栏整个复制，以 https:// 开头。")
     try:
-        parts = urlsplit(plain(typed).strip())
+        parts = urlsplit(normalize_input(typed).strip())
         host, port = (parts.hostname or "").removesuffix(".").encode("idna").decode(), parts.port
     except ValueError as error:
         raise Refusal(unreadable) from error
-    need(parts.scheme in PORTS and re.fullmatch(r"[a-z0-9_.:-]+", host) and port != 0, unreadable)
-    need("@" not in parts.netloc, _("地址里不要写账号和密码。"))
-    need(parts.scheme == "https" or is_loopback(host), _("不在本机的街道必须用 https://，否则密钥会在路上被人看到。"))
+    require(parts.scheme in PORTS and re.fullmatch(r"[a-z0-9_.:-]+", host) and port != 0, unreadable)
+    require("@" not in parts.netloc, _("地址里不要写账号和密码。"))
+    require(
+        parts.scheme == "https" or is_loopback(host), _("不在本机的街道必须用 https://，否则密钥会在路上被人看到。")
+    )
     address = f"{parts.scheme}://{f'[{host}]' if ':' in host else host}"
-    need(len(address) <= LONGEST - len(":65535"), unreadable)
+    require(len(address) <= LONGEST - len(":65535"), unreadable)
     return address if port in {None, PORTS[parts.scheme]} else f"{address}:{port}"
 
 
 def read_token(typed: str) -> str:
     """Validate a pasted API token, removing any spaces and line breaks."""
-    token = "".join(plain(typed).split())
-    need(re.fullmatch(r"[A-Za-z0-9_-]{16,200}", token), _("这不像是密钥。请把街道签发的密钥整个复制过来。"))
+    token = "".join(normalize_input(typed).split())
+    require(re.fullmatch(r"[A-Za-z0-9_-]{16,200}", token), _("这不像是密钥。请把街道签发的密钥整个复制过来。"))
     return token

@@ -47,25 +47,27 @@ def run(args: argparse.Namespace) -> int:
 def _issue(args: argparse.Namespace) -> str:
     from django.utils import timezone  # noqa: PLC0415
 
-    from mulin.core.access.actions import make_key  # noqa: PLC0415
+    from mulin.core.access.actions import create_api_key  # noqa: PLC0415
     from mulin.core.access.models import ApiKey  # noqa: PLC0415
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.project.district.entry_text import get_top_place  # noqa: PLC0415
 
-    return make_key(get_top_place(), name=args.name, scope=ApiKey.Scope.DISTRICT, by=SYSTEM, now=timezone.now()).token
+    return create_api_key(
+        get_top_place(), name=args.name, scope=ApiKey.Scope.DISTRICT, by=SYSTEM, now=timezone.now()
+    ).token
 
 
 def _revoke(_args: argparse.Namespace) -> str:
     from django.utils import timezone  # noqa: PLC0415
 
-    from mulin.core.access.actions import revoke_key  # noqa: PLC0415
+    from mulin.core.access.actions import revoke_api_key  # noqa: PLC0415
     from mulin.core.access.models import ApiKey  # noqa: PLC0415
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.project.district.entry_text import get_top_place  # noqa: PLC0415
 
     keys = list(ApiKey.objects.filter(scope=ApiKey.Scope.DISTRICT, revoked_at=None))
     for key in keys:
-        revoke_key(key, get_top_place(), by=SYSTEM, now=timezone.now())
+        revoke_api_key(key, get_top_place(), by=SYSTEM, now=timezone.now())
     return f"作废了 {len(keys)} 把区里的密钥。 District keys revoked: {len(keys)}."
 
 

@@ -8,9 +8,9 @@ from datetime import datetime
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.gate import Viewer
-from mulin.core.places.acts import Acts, acts_of
+from mulin.core.places.acts import PlaceEntryWriter, write_place_entries
 from mulin.core.places.models import Place
-from mulin.core.places.queries import street
+from mulin.core.places.queries import find_subdistrict
 from mulin.core.records import entry_text
 from mulin.core.refusals import Refusal
 
@@ -28,7 +28,7 @@ NOT_SET_UP = _("这套睦邻还没有设好。请先运行 mulin init。")
 
 def get_top_place() -> Place:
     """Return this installation's root place: the sub-district, or the district itself."""
-    top = street()
+    top = find_subdistrict()
     if top is None:
         raise Refusal(str(NOT_SET_UP))
     return top
@@ -39,9 +39,9 @@ def lock_district() -> None:
     Place.objects.select_for_update(no_key=True).get(pk=get_top_place().pk)
 
 
-def acting(by: Viewer, now: datetime) -> AbstractContextManager[Acts]:
+def acting(by: Viewer, now: datetime) -> AbstractContextManager[PlaceEntryWriter]:
     """Open a transaction on the district's register thread, which serialises all changes to sub-districts."""
-    return acts_of(get_top_place().path, kind=KIND, title="区级汇总", by=by, now=now)
+    return write_place_entries(get_top_place().path, kind=KIND, title="区级汇总", by=by, now=now)
 
 
 def register() -> None:

@@ -8,8 +8,8 @@ from django import forms
 from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.fields import WholeField
-from mulin.core.places.choosing import WithPlaces
+from mulin.core.fields import WholeNumberField
+from mulin.core.places.choosing import PlaceChoicesMixin
 from mulin.core.places.models import Place
 from mulin.project.district.actions import REASON
 from mulin.project.district.models import Street
@@ -41,7 +41,7 @@ class StreetForm(AddressForm, TokenForm):
 class PositionForm(forms.Form):
     """A form for a sub-district's position in the display order."""
 
-    position = WholeField(label=_("排在第几个"), min_value=1, max_value=999)
+    position = WholeNumberField(label=_("排在第几个"), min_value=1, max_value=999)
 
 
 class ReasonForm(forms.Form):
@@ -62,7 +62,7 @@ class SendForm(forms.Form):
         self.fields["streets"].queryset = streets  # type: ignore[attr-defined]
 
 
-class AcceptForm(WithPlaces):
+class AcceptForm(PlaceChoicesMixin):
     """A form for the place that adopts an offered method card; a hidden field holds the revision displayed."""
 
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(

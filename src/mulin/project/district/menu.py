@@ -4,7 +4,7 @@ from django.conf import settings
 from django.utils.translation import pgettext_lazy
 
 from mulin.core.gate import Viewer
-from mulin.core.menu import Entry, Group, register
+from mulin.core.menu import MenuEntry, MenuGroup, register
 from mulin.project.district.policies import RUN, SEE, holds
 
 
@@ -14,14 +14,14 @@ def sees_district(viewer: Viewer) -> bool:
 
 
 register(
-    Entry(
+    MenuEntry(
         "district:overview",
         pgettext_lazy("menu", "全区概览"),
-        Group.WORKBENCH,
+        MenuGroup.WORKBENCH,
         14,
         when=sees_district,
         tasks=("district.alarm",),
     ),
-    Entry("district:streets", pgettext_lazy("menu", "街道接入"), Group.WORKBENCH, 15, when=sees_district),
-    Entry("district:cards", pgettext_lazy("menu", "各街道工作法"), Group.WORKBENCH, 16, when=sees_district),
+    MenuEntry("district:streets", pgettext_lazy("menu", "街道接入"), MenuGroup.WORKBENCH, 15, when=sees_district),
+    MenuEntry("district:cards", pgettext_lazy("menu", "各街道工作法"), MenuGroup.WORKBENCH, 16, when=sees_district),
 )

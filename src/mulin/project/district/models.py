@@ -12,7 +12,7 @@ from django.db import models
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.language import title
+from mulin.core.language import choose_localized_name
 
 FRESH = timedelta(minutes=150)  # streets are read every hour; one round may be missed
 
@@ -68,7 +68,7 @@ class Street(models.Model):
     @property
     def title(self) -> str:
         """Return the sub-district's name in the current language."""
-        return title(self.name, self.name_en)
+        return choose_localized_name(self.name, self.name_en)
 
     @property
     def url(self) -> str:

@@ -20,12 +20,12 @@ TIME_TO_DECIDE = timedelta(days=30)
 
 
 def _list_alarms(viewer: Viewer, _now: datetime) -> QuerySet[Alarm]:
-    rows = gate.visible(Alarm.objects.filter(acknowledged_at=None), viewer, "list")
+    rows = gate.filter_visible(Alarm.objects.filter(acknowledged_at=None), viewer, "list")
     return rows if settings.MULIN_DISTRICT else rows.none()
 
 
 def _list_offers(viewer: Viewer, _now: datetime) -> QuerySet[Offer]:
-    return gate.visible(Offer.objects.filter(state=OfferState.WAITING), viewer, "list")
+    return gate.filter_visible(Offer.objects.filter(state=OfferState.WAITING), viewer, "list")
 
 
 def _decide_by(received: date) -> date:
@@ -34,7 +34,7 @@ def _decide_by(received: date) -> date:
 
 def register() -> None:
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="district.alarm",
             title=_("核查街道的历史记录告警"),
             verb="",
@@ -46,7 +46,7 @@ def register() -> None:
             icon="octagon-alert",
             url=lambda key: reverse("district:alarm", args=[UUID(key)]),
         ),
-        owed.Kind(
+        owed.TaskType(
             name="district.offer",
             title=_("查看区里推荐的工作法"),
             verb=PUBLISH,

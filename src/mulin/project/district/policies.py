@@ -48,4 +48,4 @@ class DistrictPolicy:
 def register() -> None:
     for model in (Street, Alarm, MethodCard):
         gate.register(model, DistrictPolicy())
-    gate.register(Offer, gate.Holders(PUBLISH))
+    gate.register(Offer, gate.PermissionPolicy(PUBLISH))

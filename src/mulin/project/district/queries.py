@@ -16,7 +16,7 @@ SILENT = timedelta(days=1)
 
 def list_streets(viewer: Viewer) -> QuerySet[Street]:
     """List the connected sub-districts in their fixed order, which is never a ranking."""
-    return gate.visible(Street.objects.filter(removed_at=None), viewer, "list").order_by("position", "pk")
+    return gate.filter_visible(Street.objects.filter(removed_at=None), viewer, "list").order_by("position", "pk")
 
 
 def count_open_alarms() -> int:

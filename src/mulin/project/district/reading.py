@@ -18,10 +18,10 @@ from mulin.apps.press.rules import method_file
 from mulin.apps.reports.queries.overview import TREND_MONTHS, Period
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM
-from mulin.core.jobs.work import Work
+from mulin.core.jobs.work import JobRun
 from mulin.core.people import encryption
 from mulin.core.records.days import ZONE
-from mulin.core.refusals import attempt
+from mulin.core.refusals import catch_refusal
 from mulin.project.district import witnessing
 from mulin.project.district.entry_text import lock_district
 from mulin.project.district.fetching import Question, Reading, fetch_street_reading
@@ -56,7 +56,7 @@ def _keep_cards(street: Street, files: Sequence[str]) -> None:
     """Replace a sub-district's stored method cards, skipping files that this version cannot read."""
     cards: dict[str, dict[str, Any]] = {}
     for file in files:
-        with attempt():
+        with catch_refusal():
             sent = method_file.opened(file.encode())[0]
             cards[sent.uuid] = {"revision": sent.revision, "title": sent.card.title, "home": sent.home, "file": file}
     street.cards.exclude(card__in=list(cards)).delete()
@@ -119,7 +119,7 @@ def read_streets(streets: Sequence[Street], now: datetime) -> None:
             keep_reading(street, reading, now)
 
 
-def _run(work: Work) -> None:
+def _run(work: JobRun) -> None:
     streets = Street.objects.filter(removed_at=None).order_by("pk")
     if "streets" in work.facts:
         streets = streets.filter(pk__in=work.facts["streets"])
@@ -134,7 +134,7 @@ def _run(work: Work) -> None:
 def ask_due(now: datetime) -> None:
     """Queue this hour's poll of the sub-districts; called by the periodic tick."""
     if settings.MULIN_DISTRICT:
-        jobs.ask(JOB, by=SYSTEM, now=now, key=f"{JOB}:{now.astimezone(ZONE):%Y-%m-%dT%H}")
+        jobs.enqueue_job(JOB, by=SYSTEM, now=now, key=f"{JOB}:{now.astimezone(ZONE):%Y-%m-%dT%H}")
 
 
 def register() -> None:

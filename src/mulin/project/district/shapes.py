@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from mulin.portal.api.shapes import MOMENT, YES_NO, Schema, listed, shape
+from mulin.portal.api.shapes import MOMENT, YES_NO, Schema, build_array_schema, build_object_schema
 
 FORMAT = 1  # raised only when a district of an earlier version would misread an answer; new fields do not raise it
 ROOT = "/api/v1/district"
@@ -36,8 +36,8 @@ DAY: Schema = {"type": "string", "format": "date"}
 MONTH: Schema = {"type": "string", "pattern": "^2[0-9]{3}-(0[1-9]|1[0-2])$"}
 FILE: Schema = {"type": "string", "maxLength": 512 * 1024}
 
-ANY_STATUS = shape(format=COUNT)  # what every version answers
-STATUS = shape(
+ANY_STATUS = build_object_schema(format=COUNT)  # what every version answers
+STATUS = build_object_schema(
     format=COUNT,
     made_at=MOMENT,
     identity=HASH,
@@ -45,29 +45,31 @@ STATUS = shape(
     name_en=NAME,
     version=WORD,
     backups_on=YES_NO,
-    backup=_or_null(shape(at=MOMENT, missing_files=COUNT)),
-    drill=_or_null(shape(at=MOMENT, passed=YES_NO)),
-    verification=_or_null(shape(at=MOMENT, findings=COUNT)),
+    backup=_or_null(build_object_schema(at=MOMENT, missing_files=COUNT)),
+    drill=_or_null(build_object_schema(at=MOMENT, passed=YES_NO)),
+    verification=_or_null(build_object_schema(at=MOMENT, findings=COUNT)),
 )
-HISTORY = shape(
-    days=listed(shape(day=DAY, code={"type": "string", "pattern": "^[0-9A-Z]{4}(-[0-9A-Z]{4}){2}$"})),
-    head=shape(seq=COUNT, hash=HASH),
+HISTORY = build_object_schema(
+    days=build_array_schema(
+        build_object_schema(day=DAY, code={"type": "string", "pattern": "^[0-9A-Z]{4}(-[0-9A-Z]{4}){2}$"})
+    ),
+    head=build_object_schema(seq=COUNT, hash=HASH),
     entry_hash=_or_null(HASH),
 )
-FIGURES = shape(
-    months=listed(MONTH),
+FIGURES = build_object_schema(
+    months=build_array_schema(MONTH),
     least=COUNT,
-    categories=listed(shape(code=WORD, name=NAME, name_en=NAME)),
-    monthly=listed(shape(month=MONTH, category=WORD, **dict.fromkeys(MONTHLY, COUNT))),
-    standing=listed(shape(category=WORD, **dict.fromkeys(STANDING, COUNT))),
-    requests=listed(shape(month=MONTH, heard=COUNT)),
+    categories=build_array_schema(build_object_schema(code=WORD, name=NAME, name_en=NAME)),
+    monthly=build_array_schema(build_object_schema(month=MONTH, category=WORD, **dict.fromkeys(MONTHLY, COUNT))),
+    standing=build_array_schema(build_object_schema(category=WORD, **dict.fromkeys(STANDING, COUNT))),
+    requests=build_array_schema(build_object_schema(month=MONTH, heard=COUNT)),
     waiting=COUNT,
 )
-_SUM = shape(good=COUNT, n=COUNT, silent=COUNT, median=_or_null(COUNT))
-DISTANCES = shape(
+_SUM = build_object_schema(good=COUNT, n=COUNT, silent=COUNT, median=_or_null(COUNT))
+DISTANCES = build_object_schema(
     month=_or_null(MONTH),
-    figures=listed(
-        shape(
+    figures=build_array_schema(
+        build_object_schema(
             key=WORD,
             version=COUNT,
             distance=WORD,
@@ -75,10 +77,10 @@ DISTANCES = shape(
             last=DAY,
             kept=_SUM,
             recounted=_or_null(_SUM),
-            amounts=listed(shape(amount=COUNT, n=COUNT)),
+            amounts=build_array_schema(build_object_schema(amount=COUNT, n=COUNT)),
         )
     ),
 )
-OFFER = shape(card=UUID, revision=COUNT, state=WORD)
-METHODS = shape(files=listed(FILE), offers=listed(OFFER))
-SENT_CARD = shape(file=FILE)
+OFFER = build_object_schema(card=UUID, revision=COUNT, state=WORD)
+METHODS = build_object_schema(files=build_array_schema(FILE), offers=build_array_schema(OFFER))
+SENT_CARD = build_object_schema(file=FILE)

@@ -10,9 +10,9 @@ from datetime import date, datetime
 from typing import Any
 
 from mulin.apps.voice.rules.categories import USUAL
-from mulin.core.language import title
+from mulin.core.language import choose_localized_name
 from mulin.core.records import definitions
-from mulin.core.records.definitions import DISTANCES, Definition
+from mulin.core.records.definitions import DISTANCES, IndicatorDefinition
 from mulin.project.district.models import Street
 from mulin.project.district.shapes import MONTHLY, STANDING
 
@@ -72,7 +72,7 @@ def add_figures(streets: Sequence[Street], period: Sequence[str], now: datetime)
         names = {one["code"]: (one["name"], one["name_en"]) for one in sent["categories"]} | USUAL_NAMES
         lines = [(line, MONTHLY) for line in sent["monthly"] if line["month"] in period]
         for line, columns in [*lines, *((line, STANDING) for line in sent["standing"])]:
-            category = title(*names.get(line["category"], (line["category"], "")))
+            category = choose_localized_name(*names.get(line["category"], (line["category"], "")))
             for counts in (row.counts, found.counts, found.categories[category]):
                 counts.update({name: line[name] for name in columns})
     return found
@@ -96,7 +96,7 @@ def find_median(amounts: Mapping[int, int]) -> int | None:
 class Distance:
     """One indicator across sub-districts; `sent` holds those that used this month and definition version."""
 
-    definition: Definition
+    definition: IndicatorDefinition
     sent: dict[Street, dict[str, Any]]
 
     def compute_total(self, *, recounted: bool = False) -> dict[str, Any] | None:
@@ -106,7 +106,7 @@ class Distance:
         for line in (line for one in self.sent.values() for line in one["amounts"]):
             amounts[line["amount"]] += line["n"]
         total: dict[str, Any] = {name: sum(one[name] for one in sums) for name in ("good", "n", "silent")}
-        if self.definition.shape is definitions.Shape.MEDIAN:
+        if self.definition.shape is definitions.Aggregation.MEDIAN:
             total["n"] = amounts.total()
         return {**total, "median": find_median(amounts)} if sums else None
 
@@ -122,6 +122,6 @@ def add_distances(streets: Sequence[Street]) -> tuple[date | None, list[Distance
     return month, [
         Distance(one, {street: it for street, it in lines if (it["key"], it["version"]) == (one.key, one.version)})
         for heading in DISTANCES
-        for one in definitions.holding(month)
+        for one in definitions.list_indicators_in_force(month)
         if one.heading == heading
     ]

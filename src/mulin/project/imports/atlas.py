@@ -11,11 +11,11 @@ from sys import intern
 from django.utils.translation import gettext as _
 
 from mulin.core.places import address
-from mulin.core.places.codes import suggest_code
+from mulin.core.places.codes import suggest_place_code
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import name_key
-from mulin.core.places.queries import COMMUNITIES, community_path, prefixes, unknown_compound
-from mulin.core.typed import plain
+from mulin.core.places.normal import build_name_key
+from mulin.core.places.queries import COMMUNITIES, describe_unknown_compound, get_community_path, list_path_prefixes
+from mulin.core.typed import normalize_input
 from mulin.project.imports.plan import Wrong
 
 _COMMITTEE = re.compile(r"(?:[居村]民委员会|[居村]委会?|党群服务中心|工作站)$")
@@ -59,14 +59,14 @@ class Atlas:
         """Add a place to the index."""
         self.by_path[place.path] = place
         if place.kind == Kind.BUILDING:
-            self._buildings[community_path(place.path), place.code].append(place)
-            self._houses[community_path(place.path), place.name_key] = place
+            self._buildings[get_community_path(place.path), place.code].append(place)
+            self._houses[get_community_path(place.path), place.name_key] = place
         elif place.kind == Kind.DOOR:
             building = self.get_parent_path(place.path)
             self._doors[building, place.code] = place
             self._numbers[building, place.code.rpartition("-")[2]].append(place)
         else:
-            for key in {place.name_key, name_key(place.code), name_key(place.path)}:
+            for key in {place.name_key, build_name_key(place.code), build_name_key(place.path)}:
                 self._named[key].append(place)
 
     @staticmethod
@@ -76,7 +76,7 @@ class Atlas:
 
     def find_place_by_name(self, text: str, kinds: tuple[str, ...] = ()) -> Place | None:
         """Find a place by code, path, name or its committee's name; return None if none or several match."""
-        key = name_key(text.strip("/") + "/") if "/" in text else name_key(text)
+        key = build_name_key(text.strip("/") + "/") if "/" in text else build_name_key(text)
         found = self._list_places_named(key, kinds)
         if not found and (short := _COMMITTEE.sub("", key)) != key:
             found = [
@@ -129,7 +129,7 @@ class Atlas:
         if written is None:
             raise Wrong(field, _("看不懂门牌“%(text)s”。请像 3-201 这样写。") % {"text": text[:40]})
         if not houses and (community.path, written.building) in self._buildings:
-            raise Wrong(field, unknown_compound(written))
+            raise Wrong(field, describe_unknown_compound(written))
         if not houses:
             raise Wrong(field, _("%(place)s没有 %(n)s 幢（组）。") % {"place": community.title, "n": written.building})
         if len(houses) > 1:
@@ -140,7 +140,7 @@ class Atlas:
         """Resolve a home in the named estate and building, planning any missing place as an unsaved object."""
         parent = community
         if estate:
-            is_hamlet = not address.has_entrances(name) and community.kind == Kind.VILLAGE
+            is_hamlet = not address.has_numbered_entrances(name) and community.kind == Kind.VILLAGE
             parent = self._plan_place(community, Kind.HAMLET if is_hamlet else Kind.COMPOUND, estate, "")
         return self._find_door(self._plan_place(parent, Kind.BUILDING, name, written.building), written, "door")
 
@@ -152,18 +152,18 @@ class Atlas:
             }
         children = self._children[parent.path]
         for one in children.values():
-            if (one.kind == Kind.BUILDING) == (kind == Kind.BUILDING) and one.name_key == name_key(name):
+            if (one.kind == Kind.BUILDING) == (kind == Kind.BUILDING) and one.name_key == build_name_key(name):
                 return one
         if code in children:
             raise Wrong("door", _("代号 %(code)s 在这里已经有了。") % {"code": code})
-        code = code or suggest_code(name, children)
-        place = Place(kind=kind, code=code, path=f"{parent.path}{code}/", name=name, name_key=name_key(name))
+        code = code or suggest_place_code(name, children)
+        place = Place(kind=kind, code=code, path=f"{parent.path}{code}/", name=name, name_key=build_name_key(name))
         children[code] = self.by_path[place.path] = place
         return place
 
     def list_planned_places(self, homes: Iterable[Home]) -> list[Place]:
         """List the unsaved estates and buildings that contain the given homes, parents first."""
-        paths = {path for home in homes if home.place.pk is None for path in prefixes(home.place.path)}
+        paths = {path for home in homes if home.place.pk is None for path in list_path_prefixes(home.place.path)}
         return [self.by_path[path] for path in sorted(paths) if self.by_path[path].pk is None]
 
     def has_buildings(self, community: Place) -> bool:
@@ -180,7 +180,7 @@ class Atlas:
         exact = self._doors.get((house.path, written.code))
         if exact:
             return Home(exact)
-        near = self._numbers.get((house.path, written.door), []) if address.has_entrances(house.name) else []
+        near = self._numbers.get((house.path, written.door), []) if address.has_numbered_entrances(house.name) else []
         if written.unit:
             near = [door for door in near if door.code == written.door and len(self._entrances[door.path]) < 2]
         if len(near) > 1:
@@ -189,10 +189,14 @@ class Atlas:
 
     def _match_address(self, community: Place, text: str) -> tuple[list[Place], address.Address | None]:
         """Return the buildings that an address may refer to and its parts, parsed as in `places.queries`."""
-        written = address.parse(text)
+        written = address.parse_address(text)
         houses = self._buildings.get((community.path, written.building), []) if written else []
         if written and written.compound:
-            houses = [house for house in houses if address.lies_in(written.compound, self._list_ancestor_names(house))]
+            houses = [
+                house
+                for house in houses
+                if address.matches_ancestor_names(written.compound, self._list_ancestor_names(house))
+            ]
             exact = [
                 one
                 for one in houses
@@ -200,13 +204,13 @@ class Atlas:
             ]
             houses = exact or houses
         if houses:
-            return [house for house in houses if address.is_same_kind(text, house.name)] or houses, written
-        named = self._houses.get((community.path, name_key(plain(text))))
+            return [house for house in houses if address.matches_building_type(text, house.name)] or houses, written
+        named = self._houses.get((community.path, build_name_key(normalize_input(text))))
         if named:
             return [named], address.Address(named.code)
         house = self._houses.get((community.path, written.compound)) if written else None
         return ([house], written.reinterpret_as_named_building(house.code)) if written and house else ([], written)
 
     def _list_ancestor_names(self, house: Place) -> list[str]:
-        places = [self.by_path[path] for path in prefixes(house.path)[:-1]]
-        return [name for place in places for name in (place.name_key, name_key(place.name_en))]
+        places = [self.by_path[path] for path in list_path_prefixes(house.path)[:-1]]
+        return [name for place in places for name in (place.name_key, build_name_key(place.name_en))]

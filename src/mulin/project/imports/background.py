@@ -16,13 +16,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import jobs
-from mulin.core.access.viewers import viewer_by_ref
+from mulin.core.access.viewers import get_viewer_by_ref
 from mulin.core.gate import Viewer
 from mulin.core.jobs.kinds import Text
 from mulin.core.jobs.models import Job, State
-from mulin.core.jobs.work import Work
+from mulin.core.jobs.work import JobRun
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.project.imports import history, memory, returned, staging, undoing
 from mulin.project.imports.lists import KINDS, Kind, ask_questions, bring_in, located
@@ -34,7 +34,7 @@ KIND, UNDO = "import.list", "import.undo"
 BEAT = 1000  # rows checked between two signs of life
 
 
-def run(work: Work) -> None:
+def run(work: JobRun) -> None:
     """Validate an uploaded list, then import its valid rows."""
     kind, upload = KINDS[work.facts["list"]], work.facts["upload"]
     if work.cursor.get("row", 0) < work.facts["rows"]:
@@ -65,15 +65,15 @@ def run(work: Work) -> None:
         staging.drop(upload)
 
 
-def _asker(work: Work, kind: Kind) -> Viewer:
+def _asker(work: JobRun, kind: Kind) -> Viewer:
     """Return the user who requested the import, with today's permissions; raise Http404 if these are lacking."""
-    by = viewer_by_ref(work.job.asked_by, today=local_day(work.now()))
+    by = get_viewer_by_ref(work.job.asked_by, today=to_local_date(work.now()))
     if not by.can_somewhere(kind.verb):
         raise Http404
     return by
 
 
-def _check(work: Work, kind: Kind, draft: Draft) -> None:
+def _check(work: JobRun, kind: Kind, draft: Draft) -> None:
     """Validate the whole list before any row is written, and store the problems with the upload."""
 
     def send_heartbeat(done: int, _of: int) -> None:
@@ -93,7 +93,7 @@ def _check(work: Work, kind: Kind, draft: Draft) -> None:
         raise Refusal(_("每一行都要改，什么都还没有存。"))
 
 
-def _begin(work: Work, staged: staging.Staged, by: Viewer, choices: memory.Memory) -> None:
+def _begin(work: JobRun, staged: staging.Staged, by: Viewer, choices: memory.Memory) -> None:
     """Create the upload's `Import` row, refusing an upload that was already imported."""
     with work.step(done=0, size=work.facts["rows"]) as step:
         if Import.objects.filter(upload=staged.uuid).exists():
@@ -111,13 +111,13 @@ def _begin(work: Work, staged: staging.Staged, by: Viewer, choices: memory.Memor
         step.cursor["source"] = source.pk
 
 
-def _end(work: Work) -> None:
+def _end(work: JobRun) -> None:
     """Mark the import as finished, so that the rows written so far can be undone."""
     for source in Import.objects.filter(pk=work.cursor.get("source", 0), state=Import.State.WRITING):
         history.finish(source)
 
 
-def _write(work: Work, kind: Kind, draft: Draft) -> None:
+def _write(work: JobRun, kind: Kind, draft: Draft) -> None:
     """Write the valid rows in batches; rows that have become invalid since the check are skipped and reported."""
     sheet = draft.sheet
     rows, upload = len(sheet.lines), work.facts["upload"]
@@ -152,10 +152,10 @@ def _write(work: Work, kind: Kind, draft: Draft) -> None:
             staging.set_problems(upload, known)
 
 
-def take_back(work: Work) -> None:
+def take_back(work: JobRun) -> None:
     """Undo a long import in batches of a few hundred rows."""
     source = Import.objects.get(uuid=work.facts["import"])
-    by, more = viewer_by_ref(work.job.asked_by, today=local_day(work.now())), True
+    by, more = get_viewer_by_ref(work.job.asked_by, today=to_local_date(work.now())), True
     size, done = source.new + source.changed, work.cursor.get("row", 0)
     while more:
         done = min(done + undoing.CHUNK, size)

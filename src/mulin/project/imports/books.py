@@ -16,9 +16,9 @@ from mulin.apps.sharing.rules import classes, codes
 from mulin.core import typed
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key, tidy
-from mulin.core.records.days import local_day
-from mulin.core.refusals import at_most
+from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require_max_length
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
 from mulin.project.imports.row_numbers import compare_names, find_row_numbers
@@ -38,7 +38,7 @@ class BooksImport:
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         self._by, self._now, self._community = by, now, community
-        today = local_day(now)
+        today = to_local_date(now)
         self._stations = list(stations.every() if by.ref == SYSTEM.ref else stations.kept_by(by, today))
         self._lines: list[Line] = []
         self._labelled: dict[tuple[int, str], tuple[str, int]] = {}  # title, and line of the list (0: listed before)
@@ -67,18 +67,20 @@ class BooksImport:
         """Return barcode values that are only row numbers from 1: too short, or already used by other books."""
         lines = reversed(sheet.lines) if "barcode" in mapped else ()  # of two rows with one number, the first has it
         cells = ((line.cells[mapped["barcode"]], line.cells[mapped["title"]]) for line in lines)
-        titles = {code.text: name_key(codes.title(title.text)) for code, title in cells}
+        titles = {code.text: build_name_key(codes.title(title.text)) for code, title in cells}
         numbers = {number for number in find_row_numbers(titles) if number.isdecimal()}
         if 1 not in map(int, numbers):
             return set()
         homes = {one.pk for one in self._stations if not self._community or one.place_path == self._community.path}
         known = self._labelled.items()
-        stored = {code: name_key(title) for (home, code), (title, _line) in known if code in numbers and home in homes}
+        stored = {
+            code: build_name_key(title) for (home, code), (title, _line) in known if code in numbers and home in homes
+        }
         return numbers if {"1", "2"} <= numbers or compare_names(titles, stored).is_another_list else set()
 
     def _get_lending_station(self, text: str) -> Station:
         if text:
-            found = [one for one in self._stations if name_key(one.facility.name) == name_key(text)]
+            found = [one for one in self._stations if build_name_key(one.facility.name) == build_name_key(text)]
         else:
             found = [one for one in self._stations if not self._community or one.place_path == self._community.path]
             found = [one for one in found if one.facility.need == stations.LIBRARY] or found
@@ -100,7 +102,7 @@ class BooksImport:
         label = "" if row.text("barcode") in self._row_numbers else row.text("barcode")
         code = row.parse_field("barcode", "", codes.barcode, label)
         count = row.parse_field("count", 1, _count, row.text("count"))
-        station = row.parse_field("station", None, self._get_lending_station, tidy(row.text("station")))
+        station = row.parse_field("station", None, self._get_lending_station, collapse_whitespace(row.text("station")))
         if row.faults or station is None:
             return ""
         if code and code != facts.isbn:  # some lists call the ISBN the barcode
@@ -146,7 +148,7 @@ class BooksImport:
         title, earlier = self._labelled.get(known, ("", 0))
         if earlier:
             raise Wrong("barcode", _("和第 %(line)s 行是同一个条码。") % {"line": earlier})
-        if title and name_key(title) != name_key(line.facts.title):
+        if title and build_name_key(title) != build_name_key(line.facts.title):
             raise Wrong("barcode", _("这个条码已经是《%(title)s》的。") % {"title": title})
         self._labelled[known] = (line.facts.title, row.line)
         if title:
@@ -166,7 +168,7 @@ class BooksImport:
 
 
 def _short(text: str, most: int) -> str:
-    return at_most(tidy(text), most)
+    return require_max_length(collapse_whitespace(text), most)
 
 
 def _title(text: str) -> str:
@@ -174,7 +176,7 @@ def _title(text: str) -> str:
 
 
 def _count(text: str) -> int:
-    count = typed.whole(text.removesuffix(".0").rstrip("本册 ")) if text else 1
+    count = typed.parse_int(text.removesuffix(".0").rstrip("本册 ")) if text else 1
     if not 1 <= count <= MOST_COPIES:
         raise Wrong("count", _("册数要在 1 到 200 之间。"))
     return count

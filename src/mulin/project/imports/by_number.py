@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from django.utils.translation import gettext as _
 
-from mulin.core.people.matching import Answer, Known, Said, Why
-from mulin.core.places.queries import community_path
+from mulin.core.people.matching import MatchDoubt, MatchResult, PersonInRow, RegisteredPerson
+from mulin.core.places.queries import get_community_path
 from mulin.project.imports.further_facts import FurtherFacts
 from mulin.project.imports.particulars import NUMBER
 from mulin.project.imports.plan import Row, Wrong
 from mulin.project.imports.residents import Residents
 
 
-def find_meant(residents: Residents, further: FurtherFacts, row: Row, said: Said, *, gone: bool) -> Answer:
+def find_meant(residents: Residents, further: FurtherFacts, row: Row, said: PersonInRow, *, gone: bool) -> MatchResult:
     """Match a row to a resident by identity number first, then by name, door, birth year and phone number."""
     holders = [
         residents.numbered[key] for key in further.holders.get(row.text(NUMBER), ()) if key in residents.numbered
@@ -24,24 +24,24 @@ def find_meant(residents: Residents, further: FurtherFacts, row: Row, said: Said
     # A resident registered under a different number is never the row's person, however well the rest fits.
     if answer.person and further.has_another_number(row, answer.person.pk):
         if said.same is False or answer.person.pk < 0:
-            return Answer()
+            return MatchResult()
         text = _(
             "和%(name)s已经登记的身份证号不一样。是另一位，在“同一位”这一列写“不是”；号码登记错了，请到本人的档案里更正。"
         )
         raise Wrong("id_card", text % {"name": residents.get_display_name(answer.person)})
     possible = tuple(one for one in answer.ask if not further.has_another_number(row, one.pk))
-    return Answer(answer.person, possible, answer.why if possible else None)
+    return MatchResult(answer.person, possible, answer.why if possible else None)
 
 
-def _is_away(one: Known, said: Said) -> bool:
-    return community_path(one.path) != community_path(said.path)
+def _is_away(one: RegisteredPerson, said: PersonInRow) -> bool:
+    return get_community_path(one.path) != get_community_path(said.path)
 
 
-def _confirm(holder: Known, name: str, said: Said, *, gone: bool) -> Answer:
+def _confirm(holder: RegisteredPerson, name: str, said: PersonInRow, *, gone: bool) -> MatchResult:
     """Accept a match by identity number, or ask first if the name differs or the person left or moved away."""
     if said.same is False or (holder.name != said.name and not said.same):
         text = _("这个身份证号已经登记给%(name)s。是同一位，在“同一位”这一列写“是”，就照名单改；不是，请核对号码。")
         raise Wrong("id_card", text % {"name": name})
     if said.same or gone or not (holder.left or _is_away(holder, said)):
-        return Answer(holder)
-    return Answer(ask=(holder,), why=Why.LEFT if holder.left else Why.MOVED)
+        return MatchResult(holder)
+    return MatchResult(ask=(holder,), why=MatchDoubt.LEFT if holder.left else MatchDoubt.MOVED)

@@ -23,12 +23,12 @@ from mulin.apps.care.models import OPEN, Assessment, Helper, Pair
 from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RHYTHMS, RISKS, SLOTS, TIPS, join
 from mulin.core import typed
 from mulin.core.gate import Viewer
-from mulin.core.people.matching import Why
+from mulin.core.people.matching import MatchDoubt
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key
-from mulin.core.records.days import local_day
-from mulin.core.typed import arabic, plain
+from mulin.core.places.normal import build_name_key
+from mulin.core.records.days import to_local_date
+from mulin.core.typed import convert_chinese_numerals, normalize_input
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
 from mulin.project.imports.residents import Residents
@@ -47,7 +47,9 @@ _ALSO = {"志愿者": "volunteer", "女性": "f", "男性": "m"}
 
 def _key(text: str) -> str:
     """Normalise a choice's text for comparison, so that 每周1次 equals 每周一次 and 两户 equals 2."""
-    return name_key(re.sub(r"(?<=\d)(?:\.0|户)$", "", arabic(plain(_APART.sub(" ", text)))))
+    return build_name_key(
+        re.sub(r"(?<=\d)(?:\.0|户)$", "", convert_chinese_numerals(normalize_input(_APART.sub(" ", text))))
+    )
 
 
 class Words:
@@ -94,7 +96,7 @@ class _Listed(ABC):
     pair_side: str  # the lookup from a pair to the person of a row
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
-        self._by, self._now, self._today = by, now, local_day(now)
+        self._by, self._now, self._today = by, now, to_local_date(now)
         self._reader = Reader(by=by, now=now, community=community, verb=needing.VERB)
         self._words = {name: Words(name, codes) for name, codes in self.coded.items()}
         self._living = Person.objects.filter(left_on=None).in_bulk()
@@ -133,7 +135,7 @@ class _Listed(ABC):
         answer = self._residents.match_row(someone.said, gone=bool(row.text(ENDED)))
         if answer.ask:
             asked = self._residents.format_match_question(answer, someone.name, self._reader)
-            raise Wrong("door" if answer.why == Why.SEVERAL else "name", asked)
+            raise Wrong("door" if answer.why == MatchDoubt.SEVERAL else "name", asked)
         person = self._living.get(answer.person.pk) if answer.person else None
         if person is None and row.text(ENDED):
             return None
@@ -191,7 +193,7 @@ class HelpersImport(_Listed):
         capacity = row.parse_field("capacity", 1, self._words["capacity"].parse_choice, row.text("capacity") or "1")
         skills, slots, dialects = (self._parse_choice_cell(row, name) for name in ("skills", "slots", "dialects"))
         sex = row.parse_field("sex", "", self._words["sex"].parse_choice, row.text("sex")) if row.text("sex") else ""
-        until = row.parse_field("trained_until", self._today, typed.day, row.text("trained_until"))
+        until = row.parse_field("trained_until", self._today, typed.parse_typed_date, row.text("trained_until"))
         if row.faults or person is None:
             return ""
         said = Offer(kind, until, capacity, skills, dialects, slots, sex)
@@ -240,7 +242,7 @@ class HomesImport(_Listed):
         needs, tips, slots = (self._parse_choice_cell(row, name) for name in ("needs", "tips", "slots"))
         until = self._today + HALF
         if row.text("expires_on"):
-            until = row.parse_field("expires_on", until, typed.day, row.text("expires_on"))
+            until = row.parse_field("expires_on", until, typed.parse_typed_date, row.text("expires_on"))
         row.parse_field("agreed", None, _signed, row.text("agreed"))
         if row.faults or person is None:
             return ""

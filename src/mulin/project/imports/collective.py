@@ -14,8 +14,8 @@ from mulin.apps.collective.actions import assets, contracts
 from mulin.apps.collective.models import Asset, Books, Contract
 from mulin.apps.collective.rules import measures, rent
 from mulin.core import typed
-from mulin.core.places.normal import name_key, tidy
-from mulin.core.refusals import Refusal, need
+from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.refusals import Refusal, require
 from mulin.project.imports import collective_words as words
 from mulin.project.imports.collective_books import BooksListImport, clean_text, read_if_filled
 from mulin.project.imports.journal import Journal
@@ -125,21 +125,21 @@ class ContractsImport(BooksListImport):
         if one.state == Contract.State.DROPPED and key in self.ended:
             return "same"
         for there in lettings.of[let[0].pk]:
-            if (there.starts_on, name_key(there.tenant)) == (one.starts_on, name_key(one.tenant)):
-                need(there.pk, _("和前面一行重复了。"))
+            if (there.starts_on, build_name_key(there.tenant)) == (one.starts_on, build_name_key(one.tenant)):
+                require(there.pk, _("和前面一行重复了。"))
                 running = one.why and not there.why and there.ends_on > min(one.ends_on, self.today)
                 said = _("这份合同已经登记为 %(number)s，还在履行。要终止，请到这份合同的页面上办。")
-                need(not running, said % {"number": there.thread.number})
+                require(not running, said % {"number": there.thread.number})
                 same = all(getattr(there, name) == getattr(one, name) for name in self.TERMS[bool(there.why) :])
                 said = _(
                     "这份合同已经登记为 %(number)s，条款和这一行不一样。合同不能用表格改：请核对，或者先把那份作废。"
                 )
-                need(same and all(there in lettings.of[a.pk] for a in let), said % {"number": there.thread.number})
+                require(same and all(there in lettings.of[a.pk] for a in let), said % {"number": there.thread.number})
                 return "same"
         if one.ground == Contract.Ground.BEFORE and one.starts_on < one.ends_on:
             one.counts_from = row.parse_field("paid_through", None, contracts.counted_from, one, through, self.today)
         if arrears and not row.faults:
-            need(
+            require(
                 one.counts_from and one.state != Contract.State.DROPPED,
                 _("有欠租的合同要写清哪天解除，家庭承包不记欠租。"),
             )
@@ -159,13 +159,13 @@ class ContractsImport(BooksListImport):
 
 def _read_term(text: str, starts_on: str) -> tuple[date, date]:
     """Parse a lease's first and last day from a date range, or from a number of years and a start date."""
-    written = typed.plain_value(text)
+    written = typed.normalize_for_parsing(text)
     if starts_on and (found := _YEARS.fullmatch(written)):
-        first, years = typed.day(starts_on), typed.whole(found[1])
+        first, years = typed.parse_typed_date(starts_on), typed.parse_int(found[1])
         if 0 < years <= contracts.LONGEST_LISTED:
             return first, rent.last_day(first, years)
     beside = _YEARS_BESIDE.fullmatch(written)
-    return typed.read_term((beside["before"] or beside["behind"]) if beside else text)
+    return typed.parse_date_range((beside["before"] or beside["behind"]) if beside else text)
 
 
 def _read_rise(text: str, head: str) -> tuple[int, int, int]:
@@ -184,16 +184,16 @@ def _find_assets(text: str, names: str, inventory: assets.Inventory) -> list[Ass
     found: list[Asset] = []
     for code, name in pairs:
         called = inventory.list_by_name(name) if code.isdecimal() or inventory.list_by_code(code)[1:] else []
-        called = [asset for asset in called if name_key(asset.code) == name_key(code)] or called
+        called = [asset for asset in called if build_name_key(asset.code) == build_name_key(code)] or called
         found += called if len(called) == 1 else _let(code, inventory) if code.strip() else []
     return list(dict.fromkeys(found))
 
 
 def _let(text: str, inventory: assets.Inventory) -> list[Asset]:
     try:
-        return [inventory.get_by_code_or_name(tidy(text))]  # a name may have a comma in it
+        return [inventory.get_by_code_or_name(collapse_whitespace(text))]  # a name may have a comma in it
     except Refusal:
-        parts: Iterable[str] = filter(None, map(tidy, re.split(r"[、,，;；+\n]", text)))
+        parts: Iterable[str] = filter(None, map(collapse_whitespace, re.split(r"[、,，;；+\n]", text)))
         if found := list(dict.fromkeys(map(inventory.get_by_code_or_name, parts))):
             return found
         raise

@@ -14,8 +14,8 @@ from mulin.apps.collective import wording
 from mulin.apps.collective.actions import assets
 from mulin.apps.collective.models import Asset, Books
 from mulin.core import typed
-from mulin.core.places.normal import name_key
-from mulin.core.refusals import Refusal, need
+from mulin.core.places.normal import build_name_key
+from mulin.core.refusals import Refusal, require
 from mulin.project.imports import collective_words as words
 from mulin.project.imports.atlas import Atlas
 from mulin.project.imports.collective_books import BooksListImport, Owners, clean_text, read_if_filled
@@ -100,15 +100,18 @@ class Matching:
     def __init__(self, books: Books, rows: list[Listed]) -> None:
         self.inventory, self.rows = assets.Inventory(books), rows
         self.numbers = find_row_numbers(row.code for row in rows)
-        self._names, self._codes = {name_key(row.name) for row in rows}, {name_key(row.code) for row in rows}
+        self._names, self._codes = (
+            {build_name_key(row.name) for row in rows},
+            {build_name_key(row.code) for row in rows},
+        )
         self._by_both: dict[tuple[str, str], list[Asset]] = defaultdict(list)
         for asset in (one for one in self.inventory.rows if one.code):
-            self._by_both[name_key(asset.code), name_key(asset.name)].append(asset)
+            self._by_both[build_name_key(asset.code), build_name_key(asset.name)].append(asset)
         self._unmoved = {asset.pk for row in rows for asset in self._find_exact_matches(row)}
         self._mostly_known = 2 * sum(bool(self.inventory.list_by_name(row.name)) for row in rows) > len(rows)
 
     def _find_exact_matches(self, row: Listed) -> list[Asset]:
-        return self._by_both.get((name_key(row.code), name_key(row.name)), [])
+        return self._by_both.get((build_name_key(row.code), build_name_key(row.name)), [])
 
     def _find_renumbered_assets(self, row: Listed) -> list[Asset]:
         """Return same-named assets that had no number, or had another before the form's rows shifted."""
@@ -118,12 +121,14 @@ class Matching:
             for asset in self.inventory.list_by_name(row.name)
             if asset.pk not in self._unmoved
             and _may_be_at(asset, row.where)
-            and (not asset.code or (self._mostly_known and (taken or name_key(asset.code) in self._codes)))
+            and (not asset.code or (self._mostly_known and (taken or build_name_key(asset.code) in self._codes)))
         ]
 
     def _find_renamed_assets(self, row: Listed) -> list[Asset]:
         """Return the stored assets that have the row's number and a name that appears nowhere in the list."""
-        return [asset for asset in self.inventory.list_by_code(row.code) if name_key(asset.name) not in self._names]
+        return [
+            asset for asset in self.inventory.list_by_code(row.code) if build_name_key(asset.name) not in self._names
+        ]
 
     def find_asset(self, row: Listed, *, other_list: bool) -> Asset | None:
         """Return the stored asset that a row refers to, or None for a new asset."""
@@ -132,7 +137,7 @@ class Matching:
         exact = self._find_exact_matches(row)
         found = [asset for asset in exact if _may_be_at(asset, row.where)] or ([] if other_list else exact)
         found = found or self._find_renumbered_assets(row) or ([] if other_list else self._find_renamed_assets(row))
-        need(len(found) < 2, _("叫“%(name)s”的资产不止一项，请写编号。") % {"name": row.name})
+        require(len(found) < 2, _("叫“%(name)s”的资产不止一项，请写编号。") % {"name": row.name})
         return found[0] if found else None
 
     def find_number_clashes(self) -> Iterator[tuple[Listed, Asset]]:
@@ -155,7 +160,7 @@ class Matching:
 
 
 def _may_be_at(asset: Asset, where: str) -> bool:
-    return not (where and asset.where) or name_key(where) == name_key(asset.where)
+    return not (where and asset.where) or build_name_key(where) == build_name_key(asset.where)
 
 
 def _match(sheet: Sheet, text_of: Callable[[Line, str], str], owners: Owners) -> dict[Books, Matching]:
@@ -244,8 +249,8 @@ class AssetsImport(BooksListImport):
         """Return the stored asset that a row refers to, flagging a second row for the same asset as an error."""
         matching, listed = self.matchings[books], Listed(row.line, *map(row.text, ("code", "name", "where")))
         known = row.parse_field("name", None, lambda: matching.find_asset(listed, other_list=self.other_list))
-        by_name = name_key(f"{listed.name}@{listed.where}")
-        new = (name_key(listed.code), by_name if not listed.code or listed.code in matching.numbers else "")
+        by_name = build_name_key(f"{listed.name}@{listed.where}")
+        new = (build_name_key(listed.code), by_name if not listed.code or listed.code in matching.numbers else "")
         mark = known.pk if known else (books.pk, new)
         if mark in self.seen:
             row.faults.setdefault("name", _("和前面一行重复了。"))
@@ -291,11 +296,11 @@ class AssetsImport(BooksListImport):
 
 
 def _read_area(text: str, unit: str) -> int:
-    return typed.read_area(text, unit).hundredths
+    return typed.parse_area(text, unit).hundredths
 
 
 def _read_sum(text: str, unit: str) -> int:
-    return typed.read_sum(text, unit).hundredths
+    return typed.parse_money(text, unit).hundredths
 
 
 def _changed(row: Row, known: Asset, given: dict[str, Any]) -> Asset:

@@ -14,9 +14,9 @@ from mulin.apps.collective.policies import VERB
 from mulin.core import typed
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key, tidy
-from mulin.core.records.days import local_day
-from mulin.core.refusals import at_most
+from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require_max_length
 from mulin.project.imports.atlas import Atlas
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
 from mulin.project.spreadsheet import Sheet
@@ -26,7 +26,7 @@ from mulin.project.spreadsheet.fields import STAKES, Mapped
 
 def clean_text(text: str, most: int) -> str:
     """Collapse a text's whitespace and require it to be at most `most` characters long."""
-    return at_most(tidy(text), most)
+    return require_max_length(collapse_whitespace(text), most)
 
 
 def read_if_filled(row: Row, code: str, otherwise: Any, read: Callable[..., Any], *more: object) -> Any:
@@ -51,11 +51,11 @@ class Owners:
             There are none, or several, or the user may not keep them.
         """
         if text not in self._found:
-            self._found[text] = self._search_owner_books(tidy(text))
+            self._found[text] = self._search_owner_books(collapse_whitespace(text))
         return self._found[text]
 
     def _search_owner_books(self, text: str) -> Books:
-        found = [one for one in self._all if text and one.group.name_key == name_key(text)]
+        found = [one for one in self._all if text and one.group.name_key == build_name_key(text)]
         if not found:
             place = self._atlas.find_place_by_name(text) if text else self._community
             found = [one for one in self._all if place and one.place_path.startswith(place.path)]
@@ -76,10 +76,10 @@ class BooksListImport:
     fields: tuple[Field, ...]
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
-        self.by, self.now, self.today = by, now, local_day(now)
+        self.by, self.now, self.today = by, now, to_local_date(now)
         self.atlas = Atlas(doors=self.fields is STAKES)
         self.owners = Owners(by, community, self.atlas)
-        self.day = cache(typed.day)  # many contracts begin and end on the same days
+        self.day = cache(typed.parse_typed_date)  # many contracts begin and end on the same days
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: Progress | None = None) -> Plan:
         """Validate every row and return the import plan, with all problems found."""

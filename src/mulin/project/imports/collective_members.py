@@ -16,10 +16,10 @@ from mulin.apps.collective.rules import measures
 from mulin.core import gate, typed
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
-from mulin.core.places.actions import clean_name
-from mulin.core.places.normal import name_key, tidy
-from mulin.core.places.queries import community_path
-from mulin.core.refusals import Refusal, need
+from mulin.core.places.actions import clean_place_name
+from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.places.queries import get_community_path
+from mulin.core.refusals import Refusal, require
 from mulin.project.imports.collective_books import BooksListImport, clean_text, read_if_filled
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong
@@ -72,7 +72,7 @@ def ask_about_rounded_accounts(draft: Draft) -> None:
 
 
 def _is_head(draft: Draft, line: Line) -> bool:
-    named = name_key(draft.get_row_text(line, "head")) == name_key(draft.get_row_text(line, "name"))
+    named = build_name_key(draft.get_row_text(line, "head")) == build_name_key(draft.get_row_text(line, "name"))
     return draft.get_row_text(line, "relation") in {"户主", "本人", "户代表"} or named
 
 
@@ -112,12 +112,14 @@ def _choose_payee(draft: Draft, lines: Sequence[Line]) -> None:
     living = [line for line in lines if not draft.get_row_text(line, ENDED)]
     holders = [line for line in living if draft.get_row_text(line, "account")]
     accounts = {draft.get_row_text(line, "account").replace(" ", "") for line in holders}
-    named = {name_key(draft.get_row_text(line, "payee")) for line in living} - {""}
-    candidates = [line for line in living if name_key(draft.get_row_text(line, "name")) in named] if named else holders
-    need(sum(_is_head(draft, line) for line in lines) < 2, _("这个户号下有两位户主。是两户的，请写不同的户号。"))
+    named = {build_name_key(draft.get_row_text(line, "payee")) for line in living} - {""}
+    candidates = (
+        [line for line in living if build_name_key(draft.get_row_text(line, "name")) in named] if named else holders
+    )
+    require(sum(_is_head(draft, line) for line in lines) < 2, _("这个户号下有两位户主。是两户的，请写不同的户号。"))
     said = _("这一户写了几个账号或领款人。一户只留一个；各领各的，请不要对应户号、户主和关系这几列。")
-    need(len(accounts) < 2 and len(named) < 2, said)
-    need(candidates or not named, _("领款人不是这一户在世的成员。"))
+    require(len(accounts) < 2 and len(named) < 2, said)
+    require(candidates or not named, _("领款人不是这一户在世的成员。"))
     payee = min(candidates or living, key=lambda line: not _is_head(draft, line), default=None)
     for line in lines:
         draft.set_text(line.number, "account", next(iter(accounts), "") if line is payee else "")
@@ -139,8 +141,8 @@ def choose_payees(draft: Draft) -> None:
 
 
 def _read_year(text: str) -> int:
-    found = re.match(r"(?:19|20)\d\d", typed.plain(text))
-    return int(found[0]) if found else typed.year(text)
+    found = re.match(r"(?:19|20)\d\d", typed.normalize_input(text))
+    return int(found[0]) if found else typed.parse_birth_year(text)
 
 
 class StakesImport(BooksListImport):
@@ -155,7 +157,7 @@ class StakesImport(BooksListImport):
         self.payees: dict[Books, dict[str, Stake]] = {}
         self.people: dict[str, list[Person]] = defaultdict(list)
         everybody = Person.objects.only("uuid", "name", "name_key", "place_path")
-        for person in everybody if self.by.ref == SYSTEM.ref else gate.visible(everybody, self.by, "list"):
+        for person in everybody if self.by.ref == SYSTEM.ref else gate.filter_visible(everybody, self.by, "list"):
             self.people[person.name_key].append(person)
         return super().check(sheet, mapped, progress)
 
@@ -163,17 +165,23 @@ class StakesImport(BooksListImport):
         """Return the resident with the row's name, if any; an address that is not a local door is ignored."""
         if members.OUTSIDE.search(row.text("name")) or _COLLECTIVE.fullmatch(row.text("name")):
             return None
-        home = self.atlas.by_path[community_path(books.place_path)]
+        home = self.atlas.by_path[get_community_path(books.place_path)]
         with suppress(Wrong, Refusal):
-            home = self.atlas.get_community(tidy(row.text("community")), "community") if row.text("community") else home
-        found = [one for one in self.people.get(name_key(row.text("name")), ()) if one.place_path.startswith(home.path)]
+            home = (
+                self.atlas.get_community(collapse_whitespace(row.text("community")), "community")
+                if row.text("community")
+                else home
+            )
+        found = [
+            one for one in self.people.get(build_name_key(row.text("name")), ()) if one.place_path.startswith(home.path)
+        ]
         door = None
         with suppress(Wrong, Refusal):
             door = self.atlas.resolve_address(home, row.text("door"), "door") if found and row.text("door") else None
         if door:
             row.values["door"], found = door, [one for one in found if one.place_path.startswith(door.path)]
-            need(found, _("同名的居民不住在这个门牌。请核对；是另一位的，在姓名后面写“不在册”。"))
-        need(len(found) < 2, _("同名的不止一位，请写门牌。"))
+            require(found, _("同名的居民不住在这个门牌。请核对；是另一位的，在姓名后面写“不在册”。"))
+        require(len(found) < 2, _("同名的不止一位，请写门牌。"))
         return found[0] if found else None
 
     def _build_stake(self, row: Row, books: Books) -> Stake:
@@ -181,7 +189,7 @@ class StakesImport(BooksListImport):
         name = (
             person.name
             if person
-            else row.parse_field("name", "", clean_name, members.OUTSIDE.sub("", row.text("name")), 120)
+            else row.parse_field("name", "", clean_place_name, members.OUTSIDE.sub("", row.text("name")), 120)
         )
         kind = Stake.Kind.COLLECTIVE if _COLLECTIVE.fullmatch(name) else row.text(ENDED)
         if not person and kind != Stake.Kind.COLLECTIVE:
@@ -210,20 +218,22 @@ class StakesImport(BooksListImport):
             self.payees[books] = households.find_payees(books)
         payee = self.payees[books].get(stake.household)
         changed = _("份额或账号和登记的不一样。这两样不能用表格改：请在“成员和份额”里改，本人会得到通知。")
-        need(not payee or stake.account in {"", payee.account}, changed)
+        require(not payee or stake.account in {"", payee.account}, changed)
         if found := self.rolls.list_same_member_stakes(books, stake):
             there = found[-1]
-            need(there.pk, _("和前面一行重复了。是另一位同名的，请写户号，并在姓名后面写“不在册”。"))
-            need(not there.ends_on, _("这一位的成员身份已经终止了。要恢复，请在“成员和份额”里登记。"))
-            need(there.shares == stake.shares and (payee or stake.account in {"", there.account}), changed)
-            need(stake.kind in {"", there.kind}, _("成员去世，请在“成员和份额”里登记。"))
-            need(stake.household in {"", there.household}, _("户号和登记的不一样，请在“成员和份额”里改。"))
+            require(there.pk, _("和前面一行重复了。是另一位同名的，请写户号，并在姓名后面写“不在册”。"))
+            require(not there.ends_on, _("这一位的成员身份已经终止了。要恢复，请在“成员和份额”里登记。"))
+            require(there.shares == stake.shares and (payee or stake.account in {"", there.account}), changed)
+            require(stake.kind in {"", there.kind}, _("成员去世，请在“成员和份额”里登记。"))
+            require(stake.household in {"", there.household}, _("户号和登记的不一样，请在“成员和份额”里改。"))
             return "same"
         # Nobody may register their own shares or bank account.
         hers = (
-            str(stake.person.uuid) == self.by.person if stake.person else name_key(stake.name) == name_key(self.by.name)
+            str(stake.person.uuid) == self.by.person
+            if stake.person
+            else build_name_key(stake.name) == build_name_key(self.by.name)
         )
-        need(not hers, _("自己的份额和账号要由别人来登记。"))
+        require(not hers, _("自己的份额和账号要由别人来登记。"))
         self.rolls.validate_new_stake(books, stake)
         self.rows[books].append(stake)
         return "new"

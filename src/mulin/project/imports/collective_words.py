@@ -11,7 +11,7 @@ from typing import TypeVar
 from django.utils.translation import gettext as _
 
 from mulin.apps.collective.models import Asset, Contract
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 from mulin.core.refusals import Refusal
 
 Code = TypeVar("Code")
@@ -60,9 +60,9 @@ _FOUND = {
 
 
 def _one_of(text: str, patterns: Mapping[Code, str], choices: Iterable[tuple[Code, object]]) -> Code:
-    key, named = name_key(text), list(choices)
+    key, named = build_name_key(text), list(choices)
     for code, label in named:
-        if key in {name_key(str(label)), code} or re.fullmatch(patterns[code], key):
+        if key in {build_name_key(str(label)), code} or re.fullmatch(patterns[code], key):
             return code
     offered = _("；").join(str(label) for _code, label in named)
     raise Refusal(_("看不懂“%(text)s”。请写其中一样：%(words)s") % {"text": text[:40], "words": offered})
@@ -70,7 +70,7 @@ def _one_of(text: str, patterns: Mapping[Code, str], choices: Iterable[tuple[Cod
 
 def kind(text: str, name: str) -> str:
     """Parse an asset's kind; if the sheet gives only an accounting class, infer it from the asset's name."""
-    said = name_key(name)[-3:] if re.fullmatch(_BROAD, name_key(text)) else name_key(text)
+    said = build_name_key(name)[-3:] if re.fullmatch(_BROAD, build_name_key(text)) else build_name_key(text)
     last = _CLASS_ENDING.sub("", said[:40])
     endings = (code for code, pattern in _ENDINGS.items() if re.search(f"(?:{pattern})$", last))
     anywhere = (code for code, pattern in _KINDS.items() if re.search(pattern, said))

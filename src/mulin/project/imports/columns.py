@@ -12,7 +12,7 @@ from dataclasses import replace
 
 from django.utils.translation import gettext as _
 
-from mulin.core.typed.identity_numbers import mask_numbers
+from mulin.core.typed.identity_numbers import mask_identity_numbers_in_text
 from mulin.project.imports.questions import Draft, Question
 from mulin.project.spreadsheet.field import NOTHING, Field, head_key
 from mulin.project.spreadsheet.fields import guess, read_heads
@@ -47,7 +47,7 @@ def _ask(draft: Draft, field: Field, columns: Sequence[int], question: Question)
         example = next((text for line in draft.sheet.lines if (text := line.cells[column].text)), "")
         label = _("读“%(column)s”（比如 %(example)s）") % {
             "column": head[column],
-            "example": mask_numbers(example)[:20],
+            "example": mask_identity_numbers_in_text(example)[:20],
         }
         choices.insert(at, (head[column], label))
     answer = draft.ask_question(replace(question, key=f"column:{field.code}", choices=tuple(choices)))

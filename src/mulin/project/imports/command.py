@@ -162,7 +162,7 @@ def _run(args: argparse.Namespace) -> int:
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.places.queries import communities  # noqa: PLC0415
+    from mulin.core.places.queries import list_communities  # noqa: PLC0415
     from mulin.project.imports import console, history, returned  # noqa: PLC0415
     from mulin.project.imports.lists import KINDS, bring_in, located  # noqa: PLC0415
     from mulin.project.imports.quantities import quantity_columns  # noqa: PLC0415
@@ -171,7 +171,7 @@ def _run(args: argparse.Namespace) -> int:
 
     if not args.file.is_file():
         raise BadTable(f"没有这个文件：{args.file}")
-    community = communities().filter(code=args.community).first() if args.community else None
+    community = list_communities().filter(code=args.community).first() if args.community else None
     if args.community and community is None:
         raise BadTable(f"没有代号是 {args.community} 的社区（村）。")
     data = args.file.read_bytes()
@@ -243,13 +243,13 @@ def _say(args: argparse.Namespace, plan: Plan, source: Import | None, write_erro
 
 def _write_errors(args: argparse.Namespace, plan: Plan, build: Callable[[list[Problem]], File]) -> None:
     """Write the rejected rows for correction if `--good-rows` was given; otherwise write every error by line."""
-    from mulin.core.csv_export import as_csv  # noqa: PLC0415
+    from mulin.core.csv_export import build_csv  # noqa: PLC0415
 
     if args.good_rows:
         args.errors.write_bytes(build(plan.problems).data)
     else:
         rows = [("行", "列", "问题"), *((one.line, one.column, one.what) for one in plan.problems)]
-        args.errors.write_bytes(as_csv(rows))
+        args.errors.write_bytes(build_csv(rows))
 
 
 def undo(args: argparse.Namespace) -> int:

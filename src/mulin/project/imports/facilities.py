@@ -13,15 +13,15 @@ from mulin.apps.nearby.actions.facilities import LISTED, Facts, change_facility,
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications import watching
 from mulin.core.people import phone as phones
-from mulin.core.places.actions import clean_name
-from mulin.core.places.coordinates import Coordinates
+from mulin.core.places.actions import clean_place_name
+from mulin.core.places.coordinates import CoordinateSystem
 from mulin.core.places.models import Facility, Need, Place, StepFree
-from mulin.core.places.normal import name_key, tidy
-from mulin.core.places.opening_hours import Hours
-from mulin.core.places.opening_hours import said as hours_said
-from mulin.core.places.opening_hours_parser import kept
-from mulin.core.places.queries import COMMUNITIES, community_path
-from mulin.core.records.days import local_day
+from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.places.opening_hours import OpeningHours
+from mulin.core.places.opening_hours import describe_opening_hours as hours_said
+from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.queries import COMMUNITIES, get_community_path
+from mulin.core.records.days import to_local_date
 from mulin.project.imports.atlas import Atlas
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
@@ -68,7 +68,7 @@ class FacilitiesImport:
         by: Viewer,
         now: datetime,
         community: Place | None = None,
-        coordinates: str = Coordinates.WGS84,
+        coordinates: str = CoordinateSystem.WGS84,
     ) -> None:
         self._by, self._now, self._community, self._coordinates = by, now, community, coordinates
         self._atlas = Atlas()
@@ -76,13 +76,13 @@ class FacilitiesImport:
         known = list(Need.objects.order_by("starts_on"))
         self._names = list(dict.fromkeys(need.title for need in known if need.ends_on is None))
         for need in known:
-            self._needs |= {name_key(text): need.code for text in _ALSO.get(need.code, "").split()}
+            self._needs |= {build_name_key(text): need.code for text in _ALSO.get(need.code, "").split()}
         for need in known:  # a street's own names come first
-            self._needs |= {name_key(text): need.code for text in (need.code, need.name, need.name_en) if text}
+            self._needs |= {build_name_key(text): need.code for text in (need.code, need.name, need.name_en) if text}
         rows = Facility.objects.filter(ends_on=None)
-        self._known = {(row.place_path, row.need, name_key(row.name)): row for row in rows}
+        self._known = {(row.place_path, row.need, build_name_key(row.name)): row for row in rows}
         closed = Facility.objects.exclude(ends_on=None).values_list("place_path", "need", "name")
-        self._closed = {(path, need, name_key(name)) for path, need, name in closed}
+        self._closed = {(path, need, build_name_key(name)) for path, need, name in closed}
         self._closing: list[Facility] = []
         self._phones = {row.phone for row in self._known.values()}
         self._new: list[Facility] = []
@@ -95,7 +95,7 @@ class FacilitiesImport:
         return walk(sheet, FACILITIES, mapped, self._plan_facility_row, progress)
 
     def _parse_facility_category(self, text: str) -> str:
-        code = self._needs.get(name_key(text), "")
+        code = self._needs.get(build_name_key(text), "")
         if not code:
             said = {"text": text[:40], "names": _("、").join(self._names)}
             raise Wrong("need", _("没有“%(text)s”这一样；可以写：%(names)s。") % said)
@@ -103,9 +103,9 @@ class FacilitiesImport:
 
     def _resolve_community_path(self, text: str) -> str:
         place = self._atlas.find_place_by_name(text) if text else self._community
-        if place is None or community_path(place.path) not in self._atlas.by_path:
+        if place is None or get_community_path(place.path) not in self._atlas.by_path:
             raise Wrong("community", _("请写在哪个社区。") if not text else _("没有这个社区或村。"))
-        path = community_path(place.path)
+        path = get_community_path(place.path)
         if self._atlas.by_path[path].kind not in COMMUNITIES:
             raise Wrong("community", _("请写在哪个社区。"))
         if self._by.ref != SYSTEM.ref and not self._by.can("map.edit", path):
@@ -113,16 +113,18 @@ class FacilitiesImport:
         return path
 
     def _plan_facility_row(self, row: Row) -> str:
-        name = row.parse_field("name", "", clean_name, row.text("name"))
+        name = row.parse_field("name", "", clean_place_name, row.text("name"))
         need = row.parse_field("need", "", self._parse_facility_category, row.text("need"))
-        path = row.parse_field("community", "", self._resolve_community_path, tidy(row.text("community")))
+        path = row.parse_field(
+            "community", "", self._resolve_community_path, collapse_whitespace(row.text("community"))
+        )
         point = row.parse_field("lat", None, read_point, row.text("lat"), row.text("lon"), self._coordinates)
-        hours = row.parse_field("hours", None, kept, row.text("hours"))
-        phone = row.parse_field("phone", "", phones.clean, row.text("phone"), self._phones)
+        hours = row.parse_field("hours", None, parse_opening_hours, row.text("hours"))
+        phone = row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), self._phones)
         wheels = row.parse_field("step_free", "", _wheels, row.text("step_free"))
         if row.faults:
             return ""
-        key = path, need, name_key(name)
+        key = path, need, build_name_key(name)
         if key in self._seen:
             raise Wrong("name", _("和前面一行重复了。"))
         self._seen.add(key)
@@ -141,8 +143,8 @@ class FacilitiesImport:
             place_path=path,
             lat_e7=lat,
             lon_e7=lon,
-            source=tidy(row.text("source"))[:200] or (before.source if before else SOURCE),
-            name_en=tidy(row.text("name_en"))[:120] or (before.name_en if before else ""),
+            source=collapse_whitespace(row.text("source"))[:200] or (before.source if before else SOURCE),
+            name_en=collapse_whitespace(row.text("name_en"))[:120] or (before.name_en if before else ""),
             phone=phone or (before.phone if before else ""),
             hours=_hours(hours, before.hours if before else ""),
             capacity=before.capacity if before else None,
@@ -150,7 +152,7 @@ class FacilitiesImport:
             checked_on=before.checked_on if before else None,
         )
         if before is None:
-            today = local_day(self._now)
+            today = to_local_date(self._now)
             ends_on = today - timedelta(days=1) if row.text(ENDED) else None  # its last day: today it is not there
             self._new.append(Facility(**vars(said), key=LISTED, starts_on=ends_on or today, ends_on=ends_on))
             return "new"
@@ -163,11 +165,11 @@ class FacilitiesImport:
 
     @cached_property
     def _arrangements(self) -> list[watching.Arrangement]:
-        return [one for _watch, one in watching.list_arrangements(self._now)]
+        return [one for _watch, one in watching.list_all_arrangements(self._now)]
 
     def _note_dependent_arrangements(self, row: Row, facility: Facility) -> None:
         """Add the arrangements that depend on a facility to the preview."""
-        if titles := [one.title for one in self._arrangements if watching.basis_of(facility) in one.rests_on]:
+        if titles := [one.title for one in self._arrangements if watching.get_dependency_key(facility) in one.rests_on]:
             row.note_change(facility.name, _("相关的安排"), _("、").join(dict.fromkeys(titles)), _("办不成的列入待办"))
 
     def write(self, journal: Journal) -> None:
@@ -188,15 +190,15 @@ class FacilitiesImport:
                 change_facility(facility=facility, said=said, by=self._by, now=self._now)
 
 
-def _hours(written: Hours | None, before: str) -> str:
+def _hours(written: OpeningHours | None, before: str) -> str:
     """Return the imported opening hours, or the stored text if none are given or both mean the same."""
-    if written is None or (before and hours_said(kept(before)) == hours_said(written)):
+    if written is None or (before and hours_said(parse_opening_hours(before)) == hours_said(written)):
         return before
     return written.text
 
 
 def _wheels(text: str) -> str:
-    said = name_key(text)
+    said = build_name_key(text)
     if said and said not in _WHEELS:
         raise Wrong("step_free", _("轮椅进不进得去，请写“是”或“否”。"))
     return _WHEELS[said].value if said else ""

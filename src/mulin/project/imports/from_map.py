@@ -18,12 +18,12 @@ from django.utils.translation import gettext as _
 from mulin.apps.nearby.actions.positions import place_building
 from mulin.apps.nearby.queries.map_features import load_current_features
 from mulin.core.fields import TickedKeysField, TokenForm
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
-from mulin.core.places.queries import communities_for
+from mulin.core.places.queries import list_permitted_communities
 from mulin.core.records import idempotency
-from mulin.core.refusals import Refusal, need
-from mulin.core.workbench import Action, Subject, serve_action
+from mulin.core.refusals import Refusal, require
+from mulin.core.workbench import Action, ActionSubject, serve_action
 from mulin.project.imports import history, map_matching
 from mulin.project.imports.lists import KINDS, bring_in
 
@@ -46,8 +46,8 @@ class TicksForm(TokenForm):
         self.fields["ticked"] = TickedKeysField(label=label, choices=rows[:MOST], help_text=more)
 
 
-def _build_subject() -> Subject:
-    return Subject(title=_("十分钟生活圈"), url=reverse("nearby:overview"))
+def _build_subject() -> ActionSubject:
+    return ActionSubject(title=_("十分钟生活圈"), url=reverse("nearby:overview"))
 
 
 def _lead_back(request: Request, why: str) -> HttpResponse:
@@ -55,22 +55,22 @@ def _lead_back(request: Request, why: str) -> HttpResponse:
     return redirect("nearby:overview")
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def take_facilities(request: Request) -> HttpResponse:
     """Register the ticked map facilities for one community, as an import that can be undone."""
     by, found = request.viewer, load_current_features()
     offered = map_matching.list_new_facilities(found.facilities) if found else []
-    homes = {home.code: home for home in communities_for(by, VERB)}
+    homes = {home.code: home for home in list_permitted_communities(by, VERB)}
     if not (offered and homes):
         return _lead_back(request, _("正在用的地图上，没有还可以取用的设施。图上没有的，请按“新增设施”。"))
 
     def import_ticked_facilities(form: TicksForm) -> str:
         chosen = [one for one in offered if one.facility.key in form.cleaned_data["ticked"]]
-        need(chosen, _("勾的这些已经登记过了。"))
+        require(chosen, _("勾的这些已经登记过了。"))
         sheet, now = map_matching.build_sheet(chosen, homes[form.cleaned_data["community"]]), timezone.now()
         mapped = {code: n for n, code in enumerate(sheet.head)}
         with transaction.atomic():
-            if idempotency.claim(form.cleaned_data["key"], now=now) is not None:
+            if idempotency.claim_form_token(form.cleaned_data["key"], now=now) is not None:
                 return reverse("nearby:facilities")
             data = repr(sheet.lines).encode()
             source = history.begin(kind="facilities", name=_("图上的设施"), data=data, by=by, now=now)
@@ -79,7 +79,7 @@ def take_facilities(request: Request) -> HttpResponse:
                 first = plan.problems[0]
                 raise Refusal(f"{map_matching.describe_facility(chosen[first.line - 1])} · {first.what}")
             history.finish(source)
-            idempotency.settle(form.cleaned_data["key"], str(source.uuid))
+            idempotency.store_form_token_result(form.cleaned_data["key"], str(source.uuid))
         counts = {"new": plan.new, "changed": plan.changed, "same": plan.same}
         messages.success(request, _("存好了：新 %(new)s，改 %(changed)s，没变 %(same)s。") % counts)
         return reverse("nearby:facilities")
@@ -96,7 +96,7 @@ def take_facilities(request: Request) -> HttpResponse:
     return serve_action(request, _build_subject(), action)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def take_buildings(request: Request) -> HttpResponse:
     """Set the positions of registered buildings that match a named building on the map."""
     by, found = request.viewer, load_current_features()
@@ -107,7 +107,7 @@ def take_buildings(request: Request) -> HttpResponse:
 
     def place_ticked_buildings(form: TicksForm) -> None:
         chosen = [pair for key, pair in own.items() if key in form.cleaned_data["ticked"]]
-        need(chosen, _("勾的这些已经登记过了。"))
+        require(chosen, _("勾的这些已经登记过了。"))
         with transaction.atomic():
             for row, drawn in chosen:
                 place_building(building=row, point=(drawn.lon7, drawn.lat7), by=by, now=timezone.now())

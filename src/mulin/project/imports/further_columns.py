@@ -9,7 +9,7 @@ from django.utils.translation import gettext as _
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.people.facts import Fact
 from mulin.core.people.models import SENSITIVE
-from mulin.core.typed.identity_numbers import mask_numbers
+from mulin.core.typed.identity_numbers import mask_identity_numbers_in_text
 from mulin.project.imports.questions import Draft, Question
 from mulin.project.spreadsheet.field import Field
 from mulin.project.spreadsheet.fields import read_heads
@@ -80,7 +80,7 @@ def ask_about_words(
     """Ask what a column's unrecognised values mean and return the answers; if they cannot be asked, report them."""
     head, offered = draft.sheet.head[column], (*choices, (SKIP, _("不存这一格")))
     # A question quotes its value, so long texts and texts with numbers to be masked are only reported.
-    is_askable = all(len(word) <= LONGEST_WORD and mask_numbers(word) == word for word in words)
+    is_askable = all(len(word) <= LONGEST_WORD and mask_identity_numbers_in_text(word) == word for word in words)
     # A column that says who has left is asked about there.
     if len(offered) == 1 or len(words) > MOST_QUESTIONS or not is_askable or head not in draft.unread_columns:
         tell_unread(draft, column, words)
@@ -96,6 +96,6 @@ def ask_about_words(
 def tell_unread(draft: Draft, column: int, words: Sequence[str]) -> None:
     """Add a note to the import that lists the values of a column that will not be stored."""
     if words:
-        some = _("、").join(mask_numbers(word)[:LONGEST_WORD] for word in words[:MOST_QUESTIONS])
+        some = _("、").join(mask_identity_numbers_in_text(word)[:LONGEST_WORD] for word in words[:MOST_QUESTIONS])
         said = _("“%(column)s”里有 %(n)s 种写法没有对应的项，不存：%(words)s。")
         draft.add_note(said % {"column": draft.sheet.head[column], "n": len(words), "words": some})

@@ -13,15 +13,15 @@ from django.utils.translation import gettext_noop
 
 from mulin.core.gate import Viewer
 from mulin.core.people import encryption, facts
-from mulin.core.people.actions.marks import note_check
-from mulin.core.people.identity_numbers import match_numbers
-from mulin.core.people.mark_kinds import list_kinds
+from mulin.core.people.actions.marks import set_mark_checked
+from mulin.core.people.identity_numbers import find_people_by_identity_numbers
+from mulin.core.people.mark_kinds import list_visible_mark_kinds
 from mulin.core.people.models import SENSITIVE, IdentityNumber, Mark, MarkKind, Person
-from mulin.core.people.particulars import PARTICULARS, clean_birth_date, read_sex
-from mulin.core.people.sensitive import admit, in_batches
-from mulin.core.records.days import local_day
+from mulin.core.people.particulars import PARTICULARS, clean_birth_date, parse_sex_from_identity_number
+from mulin.core.people.sensitive import authorize_sensitive_read, split_into_batches
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
-from mulin.core.typed.identity_numbers import read_birth_date
+from mulin.core.typed.identity_numbers import extract_birth_date
 from mulin.project.imports.further_columns import get_reader
 from mulin.project.imports.marks import MARKS, Said, describe_said, load_said
 from mulin.project.imports.particulars import COLUMNS, NUMBER
@@ -48,12 +48,12 @@ class FurtherFacts:
     """The stored details of the residents that an import may refer to, loaded in bulk."""
 
     def __init__(self, sheet: Sheet, *, by: Viewer, now: datetime) -> None:
-        self._by, self._reader, self._now, self._today = by, get_reader(by), now, local_day(now)
+        self._by, self._reader, self._now, self._today = by, get_reader(by), now, to_local_date(now)
         texts = [sheet.texts.get(line.number, {}) for line in sheet.lines]
         self.is_empty = not any(_READ & one.keys() for one in texts)
         numbers = {one[NUMBER] for one in texts if NUMBER in one}
-        self.holders = match_numbers(numbers, viewer=self._reader) if numbers else {}
-        self._kinds = list_kinds(self._reader) if any(MARKS in one for one in texts) else []
+        self.holders = find_people_by_identity_numbers(numbers, viewer=self._reader) if numbers else {}
+        self._kinds = list_visible_mark_kinds(self._reader) if any(MARKS in one for one in texts) else []
         self._people: dict[int, Person] = {}
         self._numbers: dict[int, str] = {}  # also of the new people of this list, by their negative keys
         self._marks: dict[int, list[Mark]] = defaultdict(list)
@@ -65,13 +65,13 @@ class FurtherFacts:
     def load_people(self, keys: Collection[int]) -> None:
         """Load people's stored details, unless they are already loaded or the list has none to compare."""
         wanted = [] if self.is_empty else [key for key in keys if key > 0 and key not in self._people]
-        for some in in_batches(wanted):
+        for some in split_into_batches(wanted):
             rows = Person.objects.filter(pk__in=some).only("uuid", "place_path", "birth_year", *PARTICULARS)
             self._people |= {person.pk: person for person in rows}
             for row in IdentityNumber.objects.filter(
                 self._reader.build_scope_filter(SENSITIVE, "person__place_path"), person__in=some
             ):
-                self._numbers[row.person_id] = encryption.decrypt(row) or ""
+                self._numbers[row.person_id] = encryption.decrypt_identity_number(row) or ""
             for mark in Mark.objects.filter(person__in=some).order_by("pk") if self._kinds else ():
                 self._marks[mark.person_id].append(mark)
 
@@ -113,7 +113,7 @@ class FurtherFacts:
         stored = self._numbers.get(person.pk, "") if person else ""
         number = row.text(NUMBER) or stored
         given: dict[str, str | date] = (
-            {"birth_date": read_birth_date(number), "sex": read_sex(number)} if number else {}
+            {"birth_date": extract_birth_date(number), "sex": parse_sex_from_identity_number(number)} if number else {}
         )
         # A number that is on record was compared with the record then; somebody may have kept another day on purpose.
         said = said if stored else given | said
@@ -148,7 +148,7 @@ class FurtherFacts:
             mark = self._build_mark(said, kind, running)
             if mark is None or any(_list_values(mark) == _list_values(one) for one in hers):
                 continue
-            note_check(mark, kind, self._by, self._today)
+            set_mark_checked(mark, kind, self._by, self._today)
             if person:
                 row.note_change(who, _("标签"), running and _describe(running, kind), _describe(mark, kind))
                 self._shown["marks"] += [person] * bool(running)
@@ -171,7 +171,9 @@ class FurtherFacts:
     def log_sensitive_access(self) -> None:
         """Log access to the stored marks and ethnicity that the preview may show as previous values."""
         for field, people in self._shown.items():
-            admit(people[:FIRST_CHANGES], field=field, purpose=PURPOSE, viewer=self._by, now=self._now)
+            authorize_sensitive_read(
+                people[:FIRST_CHANGES], field=field, purpose=PURPOSE, viewer=self._by, now=self._now
+            )
 
 
 def _list_values(mark: Mark) -> tuple[str, date | None, date | None]:

@@ -9,12 +9,12 @@ from django.utils.translation import gettext as _
 from mulin.core.access.actions.grids import LONGEST_NAME
 from mulin.core.gate import Viewer
 from mulin.core.people import facts
-from mulin.core.places.grids import GridMap, build_grid_key, name_grid
-from mulin.core.places.listed_grids import assign_listed_homes
+from mulin.core.places.grids import GridMap, get_grid_title, normalize_grid_name
+from mulin.core.places.listed_grids import assign_homes_to_grids
 from mulin.core.places.models import GridPlace
-from mulin.core.places.normal import tidy
-from mulin.core.places.queries import communities, community_path
-from mulin.core.typed.identity_numbers import mask_numbers
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.queries import get_community_path, list_communities
+from mulin.core.typed.identity_numbers import mask_identity_numbers_in_text
 from mulin.project.imports.further_columns import ColumnFinder, list_words, tell_unread
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Row, Wrong
@@ -32,8 +32,8 @@ def read_grids(draft: Draft) -> None:
         return
     for column in ColumnFinder(draft).claim_fact_columns(facts.get_facts([GRID])[GRID]):
         words = [word for word in list_words(draft, column) if word.lower() not in NO_GRID]
-        unread = [word for word in words if len(word) > LONGEST_NAME or mask_numbers(word) != word]
-        homes = sorted(communities().values_list("name", flat=True), key=len, reverse=True)
+        unread = [word for word in words if len(word) > LONGEST_NAME or mask_identity_numbers_in_text(word) != word]
+        homes = sorted(list_communities().values_list("name", flat=True), key=len, reverse=True)
         names = {word: name for word in words if word not in unread and (name := _clean_name(word, homes))}
         tell_unread(draft, column, unread)
         for line in draft.sheet.lines:
@@ -52,11 +52,11 @@ def _get_name(names: dict[str, str], word: str) -> str:
 
 def _clean_name(word: str, homes: list[str]) -> str:
     """Strip a leading community name from a grid's name, and expand a bare number."""
-    name = tidy(word)
+    name = collapse_whitespace(word)
     name = next(
         (rest for home in homes if (rest := name.removeprefix(home).strip(" -—·")) not in {name, "", "网格"}), name
     )
-    key = build_grid_key(name)
+    key = normalize_grid_name(name)
     return f"第{key}网格" if key.isdecimal() and "网格" not in name else name
 
 
@@ -72,10 +72,10 @@ class ListedGrids:
     def check(self, row: Row, who: str, path: str, *, gone: bool) -> None:
         """Refuse a second grid for one door; the row counts only after `accept_row_grid`, and not if the person has left."""
         name, self._pending = row.text(GRID), None
-        if not name or gone or path == community_path(path):
+        if not name or gone or path == get_community_path(path):
             return
         first, line = self._homes.get(path, (name, row.line))
-        if build_grid_key(first) != build_grid_key(name):
+        if normalize_grid_name(first) != normalize_grid_name(name):
             raise Wrong(
                 "door", _("同一门牌在第 %(line)s 行写的是%(grid)s，请核对网格。") % {"line": line, "grid": first}
             )
@@ -89,17 +89,19 @@ class ListedGrids:
         (who, path), name = pending, row.text(GRID)
         self._homes.setdefault(path, (name, row.line))
         grid = self._known.find_grid(path)
-        if grid and grid.name_key == build_grid_key(name):
+        if grid and grid.name_key == normalize_grid_name(name):
             return outcome
-        self._news.add(community_path(path))
+        self._news.add(get_community_path(path))
         if grid or outcome != "new":
-            row.note_change(who, _("网格"), grid and name_grid(grid), name)
+            row.note_change(who, _("网格"), grid and get_grid_title(grid), name)
         return "changed" if outcome == "same" else outcome
 
     def write(self, journal: Journal, *, by: Viewer) -> None:
         """Save the grids and their homes; the doors must already exist."""
-        if names := {path: name for path, (name, _line) in self._homes.items() if community_path(path) in self._news}:
-            done = assign_listed_homes(names=names, by=by)
+        if names := {
+            path: name for path, (name, _line) in self._homes.items() if get_community_path(path) in self._news
+        }:
+            done = assign_homes_to_grids(names=names, by=by)
             journal.track_created(done.grids)
             journal.track_created(GridPlace.objects.bulk_create(done.links))
             journal.track_changes(GridPlace, [link.pk for link in done.moved])

@@ -27,11 +27,11 @@ from django.db.models import Q
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.rules.tickets import leave_out_caller
 from mulin.core import typed
-from mulin.core.people.phone import digits
+from mulin.core.people.phone import extract_phone_digits
 from mulin.core.places.models import Place
-from mulin.core.places.queries import community_path
-from mulin.core.records.days import ZONE, local_day
-from mulin.core.records.numbering import BadNumber, parse
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.days import ZONE, to_local_date
+from mulin.core.records.numbering import BadNumber, parse_register_number
 
 OLD = "message:"  # begins the key of voices that came in before tickets had a column of their own
 _HASH = re.compile(r"[0-9a-f]{24}")
@@ -59,7 +59,7 @@ def ticket(number: str) -> str:
 
 def letters(text: str) -> str:
     """Normalise a text for comparison: uniform character width, no whitespace, no invisible characters."""
-    return "".join(typed.plain(text).split())
+    return "".join(typed.normalize_input(text).split())
 
 
 @dataclass(frozen=True)
@@ -120,10 +120,10 @@ class Message:
     @cached_property
     def key(self) -> str:
         """Return the key that identifies a message without a ticket; a hash, as the text may have to be erased."""
-        said = [self.minute.isoformat() if self.minute else "", letters(self.name), digits(self.phone)]
+        said = [self.minute.isoformat() if self.minute else "", letters(self.name), extract_phone_digits(self.phone)]
         said += [self.said]
         if not self.sure:
-            said += [community_path(self.place.path), letters(self.where)]
+            said += [get_community_path(self.place.path), letters(self.where)]
         if self.numbered:
             said += [letters(self.number)]
         name = hashlib.sha256("\n".join(said).encode()).hexdigest()[:32]
@@ -137,7 +137,7 @@ class Message:
 
 
 def _day(moment: datetime | None) -> date | None:
-    return moment and local_day(moment)
+    return moment and to_local_date(moment)
 
 
 class Outcome(Enum):
@@ -192,7 +192,7 @@ class Earlier(NamedTuple):
 def numbered(number: str) -> Earlier | None:
     """Find the report with a register number, as given in Mulin's own exports; return None if there is none."""
     try:
-        known = parse(number)
+        known = parse_register_number(number)
     except BadNumber:
         return None
     rows = Voice.objects.filter(thread__number=known).exclude(state=Voice.State.MISTAKE)

@@ -9,7 +9,7 @@ from django.utils.translation import get_language
 from django.utils.translation import gettext as _
 
 from mulin.apps.collective.models import Asset, Contract
-from mulin.core.groups.models import Kind as GroupKind
+from mulin.core.groups.models import GroupKind
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Need
 from mulin.project.imports.care import HelpersImport, HomesImport

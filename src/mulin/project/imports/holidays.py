@@ -29,15 +29,15 @@ def run(args: argparse.Namespace) -> int:
     from mulin.core.refusals import Refusal  # noqa: PLC0415
 
     try:
-        year, days, source = holiday_file.read(
+        year, days, source = holiday_file.parse_holiday_file(
             sys.stdin.buffer.read() if args.file == "-" else Path(args.file).read_bytes()
         )
-        known = {row.day: row for row in calendar.rows_of(year)}
+        known = {row.day: row for row in calendar.list_calendar_days(year)}
         different = [one for one in days if one.day not in known or known[one.day].works != one.works]
         local = [one for one in different if one.day in known and known[one.day].set_by != SYSTEM.ref]
         new = [one for one in different if one not in local]
         if new and not args.dry_run:
-            calendar.set_days(year=year, days=new, source=source, by=SYSTEM, now=timezone.now())
+            calendar.record_calendar_days(year=year, days=new, source=source, by=SYSTEM, now=timezone.now())
     except (OSError, Refusal) as fault:
         sys.stderr.write(f"读不了：{fault}\n")
         return 2

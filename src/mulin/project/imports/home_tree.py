@@ -18,8 +18,8 @@ from mulin.core.gate import SYSTEM
 from mulin.core.places import address
 from mulin.core.places.actions import LONGEST_CODE
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import as_walked, tidy
-from mulin.core.places.queries import COMMUNITIES, community_path
+from mulin.core.places.normal import build_natural_sort_key, collapse_whitespace
+from mulin.core.places.queries import COMMUNITIES, get_community_path
 from mulin.project.imports.atlas import Atlas
 from mulin.project.imports.listed_homes import GROUP, ListedHome, build_estate_key, is_similar, read_home
 from mulin.project.imports.plan import Row, Wrong
@@ -66,10 +66,10 @@ def _find_communities(draft: Draft, atlas: Atlas) -> None:
 
 def _ask_about_sheet_name(draft: Draft, atlas: Atlas) -> None:
     """Ask whether a sheet named after an estate applies to its rows that name no estate."""
-    name = tidy(draft.sheet.name)
+    name = collapse_whitespace(draft.sheet.name)
     if "compound" in draft.mapped or not _ESTATE.fullmatch(name) or atlas.find_place_by_name(name, COMMUNITIES):
         return
-    doors = {line.number: address.parse(draft.get_row_text(line, "door")) for line in draft.sheet.lines}
+    doors = {line.number: address.parse_address(draft.get_row_text(line, "door")) for line in draft.sheet.lines}
     bare = [line for line, door in doors.items() if "building" in draft.mapped or (door and not door.compound)]
     if not bare:
         return
@@ -122,10 +122,10 @@ def _read_address(draft: Draft, atlas: Atlas, row: Row) -> tuple[Place | None, L
 
 def _is_meant(atlas: Atlas, house: Place, text: str) -> bool:
     """Return whether a single matching building is certain: 3组 is not 3幢, and 桂花园 need not be 桂花园二期."""
-    written, above = address.parse(text), atlas.by_path[atlas.get_parent_path(house.path)]
+    written, above = address.parse_address(text), atlas.by_path[atlas.get_parent_path(house.path)]
     part = _PART.search(above.name_key) if above.kind not in COMMUNITIES else None
     leaves_out_part = bool(part and written and written.compound and part[0] not in written.compound)
-    return address.is_same_kind(text, house.name) and not leaves_out_part
+    return address.matches_building_type(text, house.name) and not leaves_out_part
 
 
 class _CommunityTree:
@@ -133,7 +133,7 @@ class _CommunityTree:
 
     def __init__(self, draft: Draft, atlas: Atlas, community: Place, homes: Homes) -> None:
         self._draft, self._community, self._homes = draft, community, homes
-        below = [one for one in atlas.by_path.values() if community_path(one.path) == community.path != one.path]
+        below = [one for one in atlas.by_path.values() if get_community_path(one.path) == community.path != one.path]
         self._estates = {one.path: one.name for one in below if one.kind != Kind.BUILDING}
         self._buildings: dict[tuple[str, str], str] = {}  # names, by estate and by number or name
         for one in below:
@@ -154,7 +154,7 @@ class _CommunityTree:
             key, name = _get_key(home), names[_get_key(home)]
             if key in new and not creates:
                 continue
-            if home.word and not address.is_same_kind(f"1{home.word}", name):
+            if home.word and not address.matches_building_type(f"1{home.word}", name):
                 said = _("这里的 %(n)s 已经是“%(name)s”。是另一处，请在前面写上小区或自然村的名字。")
                 self._draft.reject_row(line, "door", said % {"n": home.number, "name": name})
             elif not home.unit and (key, home.door) in entrances and key in new:
@@ -249,7 +249,7 @@ class _CommunityTree:
 
     def _ask_to_create_buildings(self, new: dict[tuple[str, str], str]) -> bool:
         some = [estate + name for (estate, _number), name in new.items()]
-        named = _("、").join(sorted(some, key=as_walked)[:MOST_NAMED]) + "…" * (len(some) > MOST_NAMED)
+        named = _("、").join(sorted(some, key=build_natural_sort_key)[:MOST_NAMED]) + "…" * (len(some) > MOST_NAMED)
         text = _("%(place)s还没有这些楼栋（组、路），要照名单新建吗？%(names)s")
         question = Question(
             f"buildings:{self._community.code}",
@@ -264,9 +264,9 @@ class _CommunityTree:
         self, names: dict[tuple[str, str], str], planned: dict[tuple[str, str], list[ListedHome]]
     ) -> None:
         by_estate: dict[str, list[tuple[str, str, int, int]]] = defaultdict(list)
-        for key in sorted(planned, key=lambda key: (key[0], as_walked(key[1]))):
+        for key in sorted(planned, key=lambda key: (key[0], build_natural_sort_key(key[1]))):
             homes = planned[key]
-            units = _("、").join(sorted({home.unit for home in homes if home.unit}, key=as_walked))
+            units = _("、").join(sorted({home.unit for home in homes if home.unit}, key=build_natural_sort_key))
             doors = {(home.unit, home.door) for home in homes if home.door}
             by_estate[key[0]].append((names[key], units, len(doors), len(homes)))
         for estate, rows in by_estate.items():

@@ -8,8 +8,8 @@ from datetime import datetime, time
 
 from mulin.apps.voice.rules import clock
 from mulin.core import typed
-from mulin.core.records.calendar import fresh
-from mulin.core.records.days import end_of
+from mulin.core.records.calendar import load_working_calendar
+from mulin.core.records.days import end_of_day
 from mulin.core.refusals import Refusal
 from mulin.project.imports.questions import Draft
 from mulin.project.spreadsheet.field import head_key
@@ -35,16 +35,16 @@ def mark_handover_read(draft: Draft) -> None:
 def read_handover(text: str) -> datetime | None:
     """Parse a ticket's hand-over time; return None if it is empty or unreadable."""
     with suppress(Refusal):
-        return typed.moment(text, twenty_four=True) if text else None
+        return typed.parse_typed_datetime(text, twenty_four=True) if text else None
     return None
 
 
 def read_deadline(text: str, start: datetime | None) -> datetime | None:
     """Parse a deadline given as a time, a day, or a span such as 5个工作日 from `start`; None if unreadable."""
-    text = typed.plain(text).strip()
+    text = typed.normalize_input(text).strip()
     if span := _SPAN.fullmatch(text):
         allowance = clock.Allowance(**{_UNITS.get(span[2], "days"): int(span[1])})
-        return clock.due(start, allowance, fresh()) if start else None
+        return clock.due(start, allowance, load_working_calendar()) if start else None
     moment = read_handover(re.sub("(?:之前|以前|前)$", "", text))
     whole_day = moment is not None and moment.time() in {time(), time(23, 59), time(23, 59, 59)}
-    return end_of(moment.date()) if moment and whole_day else moment
+    return end_of_day(moment.date()) if moment and whole_day else moment

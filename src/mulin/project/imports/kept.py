@@ -13,11 +13,11 @@ from django.utils.translation import gettext_lazy
 from mulin.core.gate import Viewer
 from mulin.core.people import merging, personal_data
 from mulin.core.people.choices import HukouKind, Relation, Sex
-from mulin.core.people.merging import Part
+from mulin.core.people.merging import MergeRules
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 from mulin.core.records import retention
-from mulin.core.records.retention import Kept
+from mulin.core.records.retention import RetentionCategory
 from mulin.project.imports.models import Changed, Import, Made
 
 MONTH, YEAR = 30, 365
@@ -50,28 +50,30 @@ def _word(name: str, value: object) -> object:
     return CHOICES[name](str(value)).label if value and name in CHOICES else value or "—"
 
 
-def _lines(person: Person) -> Iterator[Row]:
+def _lines(person: Person) -> Iterator[PersonalDataRow]:
     for one in _hers(person).select_related("source").order_by("pk"):
         old, new = json.loads(one.old), json.loads(one.new)
         said = [
             f"{LABELS[name]}：{_word(name, old[name])} → {_word(name, new[name])}" for name in old if name in LABELS
         ]
         text = "；".join(said) or "；".join(f"{old[name]} → {new[name]}" for name in old)
-        yield Row(one.source.at, _("一份名单改了登记，原来的留着备撤销"), text, _("导入"))
+        yield PersonalDataRow(one.source.at, _("一份名单改了登记，原来的留着备撤销"), text, _("导入"))
 
 
-def _fates(person: Person) -> Iterator[Fate]:
-    yield Fate(rows=_hers(person))
+def _fates(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(rows=_hers(person))
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> Done:  # noqa: ARG001
-    return Done(_hers(person).delete()[0])
+def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+    return ErasureResult(_hers(person).delete()[0])
 
 
 def _old(now: datetime, days: int) -> QuerySet[Import]:
     wrote = (Exists(model.objects.filter(source=OuterRef("pk"))) for model in (Made, Changed))
     made, changed = wrote
-    return Import.objects.filter(Q(made) | Q(changed), at__lt=retention.before(now, days)).order_by("pk")
+    return Import.objects.filter(Q(made) | Q(changed), at__lt=retention.compute_retention_cutoff(now, days)).order_by(
+        "pk"
+    )
 
 
 def _settle(rows: Sequence[Import], now: datetime) -> int:  # noqa: ARG001
@@ -81,23 +83,25 @@ def _settle(rows: Sequence[Import], now: datetime) -> int:  # noqa: ARG001
 
 
 def _imports(now: datetime, days: int) -> QuerySet[Import]:
-    return Import.objects.filter(at__lt=retention.before(now, days)).order_by("pk")
+    return Import.objects.filter(at__lt=retention.compute_retention_cutoff(now, days)).order_by("pk")
 
 
 def days(now: datetime) -> int:
     """Return the number of days for which an import can be undone."""
-    kept = retention.find(UNDO)
-    return retention.days_of(kept, on=now.date()) if kept else MONTH
+    kept = retention.find_retention_category(UNDO)
+    return retention.get_retention_days(kept, on=now.date()) if kept else MONTH
 
 
 def register() -> None:
     """Register the undo values for merging, personal data and retention."""
-    merging.register("imports", Part(stays=("imports.Changed.person",)))  # it is undone on the row it was made on
+    merging.register("imports", MergeRules(stays=("imports.Changed.person",)))  # it is undone on the row it was made on
     title = gettext_lazy("名单改过的登记")
     personal_data.register(
         "imports-changes", title, lines=_lines, fates=_fates, erase=_forget, covers=["imports.Changed"], rank=31
     )
     ground = gettext_lazy("只为撤销导入留着原来的内容")
-    retention.register(Kept(UNDO, title, MONTH, ground, _old, _settle))
+    retention.register(RetentionCategory(UNDO, title, MONTH, ground, _old, _settle))
     ground = gettext_lazy("查得到哪天导入过哪份名单")
-    retention.register(Kept("imports.list", gettext_lazy("导入过的名单"), YEAR, ground, _imports, retention.delete))
+    retention.register(
+        RetentionCategory("imports.list", gettext_lazy("导入过的名单"), YEAR, ground, _imports, retention.delete_rows)
+    )

@@ -8,8 +8,8 @@ from difflib import SequenceMatcher
 from typing import NamedTuple
 
 from mulin.core.places import address
-from mulin.core.places.normal import name_key
-from mulin.core.typed import plain
+from mulin.core.places.normal import build_name_key
+from mulin.core.typed import normalize_input
 
 GROUP = "组"
 _NUMERAL = "[零〇一二三四五六七八九十]"
@@ -47,17 +47,21 @@ def read_home(text: str, above: Sequence[str]) -> ListedHome | None:
     >>> read_home("人民路12号", ["百果街道", "桂花社区"])
     ListedHome(estate='', number='', word='', house='人民路', unit='', door='12')
     """
-    rest = _ABOVE.sub("", plain(text))
+    rest = _ABOVE.sub("", normalize_input(text))
     for name in above:
         rest = rest.partition(name)[2].lstrip(" ,-") or rest
     rest = _ROAD.sub("", rest)
-    key = name_key(rest)
+    key = build_name_key(rest)
     if named := _NAMED.fullmatch(key):
         house, door, ending = named.groups()
-        is_named_house = house.endswith(("楼", "公寓", "大厦")) or ending == "号" or not address.has_entrances(house)
+        is_named_house = (
+            house.endswith(("楼", "公寓", "大厦")) or ending == "号" or not address.has_numbered_entrances(house)
+        )
         if is_named_house and not _WORD.search(house) and not house.isascii() and house != "第":
-            return ListedHome("", "", house=house, door="-".join(map(address.number, door.split("-"))))
-    written = address.parse(rest)
+            return ListedHome(
+                "", "", house=house, door="-".join(map(address.normalize_address_number, door.split("-")))
+            )
+    written = address.parse_address(rest)
     if written is None:
         return None
     found = _WORD.search(key, len(written.compound))
@@ -76,7 +80,9 @@ def build_estate_key(name: str) -> str:
     >>> build_estate_key("桂花园小区二期") == build_estate_key("桂花园2期")
     True
     """
-    key = re.sub(rf"{_NUMERAL}+(?=[期区])", lambda found: address.number(found[0]), name_key(name))
+    key = re.sub(
+        rf"{_NUMERAL}+(?=[期区])", lambda found: address.normalize_address_number(found[0]), build_name_key(name)
+    )
     return re.sub("(?<=..)小区", "", key)
 
 

@@ -13,19 +13,18 @@ from django.utils import translation
 from django.utils.translation import gettext as _
 
 from mulin.core.access import actions
-from mulin.core.access.actions.logins import username_of
+from mulin.core.access.actions.logins import clean_username
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login, RoleGrant
-from mulin.core.access.table import role_name
+from mulin.core.access.table import get_role_name
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.models import Group
-from mulin.core.groups.models import Kind as GroupKind
-from mulin.core.places.actions import clean_name
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 from mulin.core.places.queries import COMMUNITIES
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import writing
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import write_to_register
 from mulin.project.imports.atlas import Atlas
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
@@ -60,7 +59,7 @@ _STREET = frozenset({"街道", "全街道", "街道办", "街道办事处"})
 
 def role_names() -> dict[str, str]:
     """Return the labels allowed in the role column, by role code."""
-    return {**{code: role_name(code) for code in ROLES}, UNIT: str(Login.Kind.UNIT.label)}
+    return {**{code: get_role_name(code) for code in ROLES}, UNIT: str(Login.Kind.UNIT.label)}
 
 
 @cache
@@ -68,20 +67,20 @@ def _role_words() -> dict[str, str]:
     words = {word: code for code, some in _ALSO.items() for word in some}
     for language, _name in settings.LANGUAGES:
         with translation.override(language):
-            words |= {name_key(word): code for code, name in role_names().items() for word in (code, name)}
+            words |= {build_name_key(word): code for code, name in role_names().items() for word in (code, name)}
     return words
 
 
 def is_role(text: str) -> bool:
     """Return whether a text consists only of role names or job titles."""
-    return all(name_key(word) in _role_words().keys() | _DIRECTOR for word in re.split("[/+兼]", text))
+    return all(build_name_key(word) in _role_words().keys() | _DIRECTOR for word in re.split("[/+兼]", text))
 
 
 def _roles(text: str) -> list[str]:
     words = [word.strip() for word in re.split(r"[、，,；;/／+兼\n]", text) if word.strip()]
-    codes = {word: _role_words().get(name_key(word), "") for word in words}
+    codes = {word: _role_words().get(build_name_key(word), "") for word in words}
     if "secretary" in codes.values():
-        codes = {word: code for word, code in codes.items() if name_key(word) not in _DIRECTOR}
+        codes = {word: code for word, code in codes.items() if build_name_key(word) not in _DIRECTOR}
     found = list(codes.values())
     if not found or not all(found):
         unknown = [_("看不懂“%(word)s”。") % {"word": word} for word, code in codes.items() if not code]
@@ -120,14 +119,14 @@ class LoginsImport:
         self._people = {
             one.username: _Person(one.display_name, one.username, one.group or one.place, set(), one) for one in logins
         }
-        held = RoleGrant.objects.current(local_day(self._now))
+        held = RoleGrant.objects.current(to_local_date(self._now))
         for username, role, path in held.values_list("login__username", "role", "place__path"):
             if username in self._people:
                 self._people[username].roles.add((role, path))
         self._wanted, self._closing = [], {}
         plan = walk(sheet, LOGINS, mapped, self._plan_account_row, progress)
         wide = Counter(
-            role_name(role)
+            get_role_name(role)
             for _who, roles, at in self._wanted
             for role in roles
             if isinstance(at, Place) and at.kind == Kind.STREET
@@ -138,9 +137,9 @@ class LoginsImport:
         return plan
 
     def _plan_account_row(self, row: Row) -> str:
-        name = row.parse_field("name", "", clean_name, row.text("name"), 120)
+        name = row.parse_field("name", "", clean_place_name, row.text("name"), 120)
         roles: list[str] = row.parse_field("role", [], _roles, row.text("role"))
-        typed = row.parse_field("username", "", username_of, row.text("username")) if row.text("username") else ""
+        typed = row.parse_field("username", "", clean_username, row.text("username")) if row.text("username") else ""
         at = row.parse_field(
             "community", None, self._resolve_unit if UNIT in roles else self._resolve_workplace, row, roles
         )
@@ -184,10 +183,14 @@ class LoginsImport:
         if typed:
             who = self._people.get(typed)
             other_kind = who and (isinstance(at, Group) or isinstance(who.home, Group)) and who.home != at
-            if who and (name_key(who.name) != name_key(name) or other_kind):
+            if who and (build_name_key(who.name) != build_name_key(name) or other_kind):
                 raise Wrong("username", _("登录名“%(name)s”已经有人用了，请换一个。") % {"name": typed})
         else:
-            there = [one for one in self._people.values() if one.home == at and name_key(one.name) == name_key(name)]
+            there = [
+                one
+                for one in self._people.values()
+                if one.home == at and build_name_key(one.name) == build_name_key(name)
+            ]
             there = [one for one in there if one.login is None or one.login.is_active]
             if len(there) > 1:
                 raise Wrong("username", _("已经有一位%(name)s了，请写一个登录名来分开。") % {"name": name})
@@ -197,8 +200,12 @@ class LoginsImport:
         return who
 
     def _find_groups_by_name(self, text: str) -> list[Group]:
-        key = name_key(text)
-        return [one for one in self._groups if key and key in {one.name_key, name_key(one.key), name_key(one.name_en)}]
+        key = build_name_key(text)
+        return [
+            one
+            for one in self._groups
+            if key and key in {one.name_key, build_name_key(one.key), build_name_key(one.name_en)}
+        ]
 
     def _resolve_workplace(self, row: Row, roles: list[str]) -> Place:
         """Resolve a row's community or sub-district, which may be named by its committee or in the unit column."""
@@ -206,7 +213,7 @@ class LoginsImport:
         streets = [place for place in self._atlas.by_path.values() if place.kind == Kind.STREET]
         if not text and self._community and not {"office", "steward"} & set(roles):
             return self._community
-        if len(streets) == 1 and (name_key(text) in _STREET or not (text or OF_A_COMMUNITY & set(roles))):
+        if len(streets) == 1 and (build_name_key(text) in _STREET or not (text or OF_A_COMMUNITY & set(roles))):
             return streets[0]
         if not text:
             raise Wrong("community", _("请写在哪个社区。"))
@@ -228,7 +235,7 @@ class LoginsImport:
     def write(self, journal: Journal) -> None:
         """Create and disable the accounts and grant their roles; passwords are printed afterwards."""
         by, now, grants = self._by, self._now, []
-        with writing(by=by, now=now):
+        with write_to_register(by=by, now=now):
             journal.track_changes(Login, self._closing)
             for login in self._closing.values():
                 actions.disable_login(login, by=by, now=now)
@@ -253,4 +260,4 @@ def _path(at: Place | Group) -> str:
 
 def _from_name(name: str) -> str:
     """Derive a username from a person's name, dropping punctuation such as the dot in 阿依古丽·买买提."""
-    return username_of(re.sub(r"[^\w.\-]", "", name))
+    return clean_username(re.sub(r"[^\w.\-]", "", name))

@@ -15,7 +15,7 @@ from mulin.apps.nearby.queries.map_features import MapBuilding, MapFacility
 from mulin.core.people import phone as phones
 from mulin.core.places import geometry
 from mulin.core.places.models import Facility, Kind, Need, Place
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 from mulin.core.refusals import Refusal
 from mulin.project.imports.listed_homes import GROUP, build_estate_key, read_home
 from mulin.project.spreadsheet import Cell, Line, Sheet
@@ -48,12 +48,12 @@ def list_new_facilities(found: Iterable[MapFacility]) -> list[Offered]:
     points = {(need, lon, lat) for need, _name, lon, lat in placed}
     namesakes = defaultdict(list)
     for need, name, lon, lat in placed:
-        namesakes[need, name_key(name)].append((lon or 0, lat or 0))
+        namesakes[need, build_name_key(name)].append((lon or 0, lat or 0))
     houses = list(Place.objects.filter(kind=Kind.BUILDING).exclude(lat_e7=None).select_related("parent").order_by("pk"))
     doors = [(house.lon_e7 or 0, house.lat_e7 or 0) for house in houses]
     offered = []
     for one in found:
-        is_known = _find_nearest(one, namesakes[one.need, name_key(one.name)])[1] <= NEAR_M // 10
+        is_known = _find_nearest(one, namesakes[one.need, build_name_key(one.name)])[1] <= NEAR_M // 10
         if one.need in needs and not is_known and (one.need, one.lon7, one.lat7) not in points:
             at, metres = _find_nearest(one, doors)
             offered.append(Offered(one, needs[one.need], houses[at] if metres <= NEAR_M else None, metres))
@@ -72,26 +72,26 @@ def _find_nearest(one: MapFacility, points: Sequence[tuple[int, int]]) -> tuple[
 def build_sheet(chosen: Sequence[Offered], community: Place) -> Sheet:
     """Build an import sheet from map facilities; one already registered without a point gets only the point."""
     registered = Facility.objects.filter(place_path=community.path, ends_on=None)
-    known = {(row.need, name_key(row.name)): row.point is not None for row in registered}
+    known = {(row.need, build_name_key(row.name)): row.point is not None for row in registered}
     lines = []
     for number, offer in enumerate(chosen, 1):
         one = offer.facility
         name = first = one.name or offer.category
         count = 1
-        while known.get((one.need, name_key(name))):  # a stop on each side of the road, or two branches of a shop
+        while known.get((one.need, build_name_key(name))):  # a stop on each side of the road, or two branches of a shop
             count += 1
             name = f"{first}（{count}）"
-        cells = [name, one.need, community.path, geometry.degrees(one.lat7), geometry.degrees(one.lon7)]
-        is_new = (one.need, name_key(name)) not in known
+        cells = [name, one.need, community.path, geometry.format_degrees(one.lat7), geometry.format_degrees(one.lon7)]
+        is_new = (one.need, build_name_key(name)) not in known
         cells += [one.hours, _read_phone(one.phone), one.step_free, SOURCE] if is_new else [""] * 4
-        known[one.need, name_key(name)] = True
+        known[one.need, build_name_key(name)] = True
         lines.append(Line(number, tuple(map(Cell, cells))))
     return Sheet(COLUMNS, tuple(lines), answers={})
 
 
 def _read_phone(text: str) -> str:
     with suppress(Refusal):
-        return phones.clean(text)
+        return phones.clean_phone_number(text)
     return ""
 
 

@@ -20,9 +20,9 @@ from django.utils.translation import gettext as _
 from mulin.core import typed
 from mulin.core.people import facts
 from mulin.core.people.actions.marks import LONGEST_VALUE
-from mulin.core.people.facts import Fact, Type
-from mulin.core.people.mark_rules import check_allowed
-from mulin.core.people.particulars import clean_plain_text
+from mulin.core.people.facts import Fact, FactType
+from mulin.core.people.mark_rules import require_allowed_subject
+from mulin.core.people.particulars import clean_unencrypted_text
 from mulin.core.refusals import Refusal
 from mulin.project.imports.further_columns import ColumnFinder, ask_about_words, list_words, tell_unread
 from mulin.project.imports.questions import Draft
@@ -54,7 +54,7 @@ def load_said(text: str) -> list[Said]:
 
 def _read_day(text: str) -> date | None:
     with suppress(Refusal):
-        return typed.day(text)
+        return typed.parse_typed_date(text)
     return None
 
 
@@ -74,7 +74,7 @@ def _read_aside(name: str, text: str) -> Said:
             raise Refusal(part)
         else:
             try:
-                first, last = typed.read_term(part)
+                first, last = typed.parse_date_range(part)
                 said = said._replace(starts_on=first.isoformat(), ends_on=last.isoformat())
             except Refusal:
                 details.append(part)
@@ -84,8 +84,8 @@ def _read_aside(name: str, text: str) -> Said:
 
 
 def _clean(text: str) -> str:
-    check_allowed(text)
-    return clean_plain_text(text, LONGEST_VALUE)
+    require_allowed_subject(text)
+    return clean_unencrypted_text(text, LONGEST_VALUE)
 
 
 def _name(fact: Fact) -> str:
@@ -109,9 +109,9 @@ def _read_item(flags: Sequence[Fact], text: str) -> Said:
     """Parse one of several marks in a cell, such as 独居, 残疾（二级）, 二级残疾 or 独居（至2026-03-31）."""
     found = _ASIDE.fullmatch(text)
     word = found["name"] if found else ""
-    if found and (fact := facts.find_fact(word, flags)):
+    if found and (fact := facts.find_fact_by_heading(word, flags)):
         return _read_aside(_name(fact), found["aside"] or "")
-    if "残" in text and _GRADE.fullmatch(text) and (fact := facts.find_fact("残疾", flags)):
+    if "残" in text and _GRADE.fullmatch(text) and (fact := facts.find_fact_by_heading("残疾", flags)):
         return Said(_name(fact), holds=True, value=text.replace("残疾", "").replace("残", ""))
     raise Refusal(text)
 
@@ -121,13 +121,13 @@ def _read_words(draft: Draft, fact: Fact, flags: Sequence[Fact], column: int) ->
     read, unknown = defaultdict[str, list[Said]](list), dict[str, None]()
     owner = next((one for one in flags if f"{one.key}.detail" == fact.key), fact)
     for word in list_words(draft, column):
-        if fact.type is Type.TEXT and word.lower() in NOTHING | {"否", "0"}:
+        if fact.type is FactType.TEXT and word.lower() in NOTHING | {"否", "0"}:
             continue
         for item in _ITEM.findall(word) if fact.key == "mark" else [word]:
             try:
                 if fact.key == "mark":
                     read[word].append(_read_item(flags, item.strip()))
-                elif fact.type is Type.YES_NO:
+                elif fact.type is FactType.YES_NO:
                     read[word] += filter(None, [_read_flag(fact, item)])
                 elif owner is not fact:
                     read[word].append(_read_detail(owner, item))
@@ -135,7 +135,7 @@ def _read_words(draft: Draft, fact: Fact, flags: Sequence[Fact], column: int) ->
                     read[word].append(Said(_name(fact), holds=True, value=_clean(item)))
             except Refusal:
                 unknown[item.strip()] = None
-    if fact.type is not Type.YES_NO:
+    if fact.type is not FactType.YES_NO:
         tell_unread(draft, column, list(unknown))
         return read
     choices = ((YES, _("是“%(mark)s”") % {"mark": fact.label}), (NO, _("不是“%(mark)s”") % {"mark": fact.label}))
@@ -180,7 +180,7 @@ def _join(said: Sequence[Said]) -> Iterator[Said]:
 def read_marks(draft: Draft, finder: ColumnFinder, catalogue: Sequence[Fact]) -> list[int]:
     """Read every column of marks; return the line numbers of newcomers, whom lists note among the marks."""
     wanted = [fact for fact in catalogue if fact.key.partition(".")[0] in {"mark", NEWCOMER}]
-    flags = [fact for fact in wanted if fact.type is Type.YES_NO]
+    flags = [fact for fact in wanted if fact.type is FactType.YES_NO]
     labels = {_name(fact): str(fact.label) for fact in wanted}
     columns = {}
     for fact in wanted:

@@ -17,9 +17,15 @@ from mulin.core.people import facts
 from mulin.core.people.choices import HukouKind
 from mulin.core.people.facts import Fact
 from mulin.core.people.models import SENSITIVE
-from mulin.core.people.particulars import clean_plain_text, read_sex
-from mulin.core.refusals import Refusal, attempt
-from mulin.core.typed.identity_numbers import LENGTH, is_masked, normalise, read_birth_date, read_identity_number
+from mulin.core.people.particulars import clean_unencrypted_text, parse_sex_from_identity_number
+from mulin.core.refusals import Refusal, catch_refusal
+from mulin.core.typed.identity_numbers import (
+    LENGTH,
+    extract_birth_date,
+    is_masked_identity_number,
+    normalise_identity_number,
+    parse_identity_number,
+)
 from mulin.project.imports.further_columns import ColumnFinder, ask_about_words, get_reader, list_words
 from mulin.project.imports.marks import read_marks
 from mulin.project.imports.questions import Draft, Question
@@ -56,7 +62,7 @@ def _read_column(draft: Draft, fact: Fact, column: int) -> None:
     values, unknown, name = dict[str, str](), [], COLUMNS[fact.key]
     for word in list_words(draft, column):
         try:
-            values[word] = "" if word in {"无", "暂无"} else clean_plain_text(str(fact.parse(word) or ""), 200)
+            values[word] = "" if word in {"无", "暂无"} else clean_unencrypted_text(str(fact.parse(word) or ""), 200)
         except Refusal:
             unknown.append(word)
     choices = [(one.code, str(one.label)) for one in fact.choices] if len(fact.choices) <= MOST_CHOICES else []
@@ -78,7 +84,7 @@ def _read_birth_dates(draft: Draft) -> None:
     head = draft.sheet.head[column]
     for word in list_words(draft, column):
         with suppress(Refusal):
-            days[word] = typed.day(word)
+            days[word] = typed.parse_typed_date(word)
     # A spreadsheet stores 1940年10月 as its first day.
     only_months = all(day.day == 1 for day in days.values()) and (len(days) > 2 or not re.search("日|时间", head))
     if days and (only_months or _LUNAR.search(head)):
@@ -94,16 +100,20 @@ def _read_number(draft: Draft, line: Line) -> str:
     """Return a row's valid identity number, moving one out of the 编号 column, which is stored unencrypted."""
     if len(key := draft.get_row_text(line, "source_key")) >= LENGTH:
         with suppress(Refusal):
-            key = read_identity_number(key)
+            key = parse_identity_number(key)
             draft.set_text(line.number, "source_key", "")
             if not draft.get_row_text(line, "id_card"):
                 return key
     if not (text := draft.get_row_text(line, "id_card")) or line.cells[draft.mapped["id_card"]].fault:  # it goes back
         return ""
-    if line.cells[draft.mapped["id_card"]].number and len(normalise(text)) == LENGTH and text.endswith("000"):
+    if (
+        line.cells[draft.mapped["id_card"]].number
+        and len(normalise_identity_number(text)) == LENGTH
+        and text.endswith("000")
+    ):
         # Every eleventh of these has the right check digit by chance.
         raise Refusal(_("身份证号被表格当成了数字，后几位已经丢失。请把这一列设成“文本”，再重新输入。"))
-    return read_identity_number(text)
+    return parse_identity_number(text)
 
 
 def _read_numbers(draft: Draft) -> dict[int, str]:
@@ -112,11 +122,11 @@ def _read_numbers(draft: Draft) -> dict[int, str]:
     if not {"id_card", "source_key"} & draft.mapped.keys():
         return numbers
     for line in draft.sheet.lines:
-        with attempt() as tried:
+        with catch_refusal() as tried:
             if number := _read_number(draft, line):
                 numbers[line.number] = number
                 draft.set_text(line.number, NUMBER, number)
-        if tried.refusal and is_masked(draft.get_row_text(line, "id_card")):
+        if tried.refusal and is_masked_identity_number(draft.get_row_text(line, "id_card")):
             masked.append(line.number)
         elif tried.refusal:
             wrong[line.number] = tried.why
@@ -144,7 +154,10 @@ def _settle_disagreements(draft: Draft, numbers: dict[int, str]) -> None:
     differing = {}
     for line in draft.sheet.lines:
         if number := numbers.get(line.number):
-            given = {"birth_date": read_birth_date(number).isoformat(), "sex": read_sex(number)}
+            given = {
+                "birth_date": extract_birth_date(number).isoformat(),
+                "sex": parse_sex_from_identity_number(number),
+            }
             if any(draft.get_row_text(line, name) not in {"", value} for name, value in given.items()):
                 differing[line.number] = given
     if not differing:

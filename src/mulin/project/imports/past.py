@@ -16,12 +16,12 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import gate, jobs
-from mulin.core.access.naming import names
+from mulin.core.access.naming import get_public_actor_names
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
-from mulin.core.practices.state import get_switches
-from mulin.core.submit import press
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.submit import refusal_as_message
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -61,7 +61,7 @@ COLUMNS = (
 )
 
 
-@page(signed_in=True)
+@declare_page_access(signed_in=True)
 def past(request: Request) -> HttpResponse:
     """List the imports that the user may see, newest first."""
     viewer = request.viewer
@@ -70,7 +70,7 @@ def past(request: Request) -> HttpResponse:
         raise Http404
     listing = Listing(
         title=TITLE,
-        rows=gate.visible(Import.objects.order_by("-at", "-pk"), viewer, "list"),
+        rows=gate.filter_visible(Import.objects.order_by("-at", "-pk"), viewer, "list"),
         filters=[
             SearchFilter(_("文件名"), ["name"]),
             ChoiceFilter("kind", _("类别"), [(kind.code, kind.title) for kind in kinds]),
@@ -82,12 +82,12 @@ def past(request: Request) -> HttpResponse:
         export=Export(NOBODY),
         empty=_("还没有导入过名单"),
     )
-    offered = [kind for kind in kinds if get_switches().is_enabled_for(f"imports:{kind.code}", viewer)]
+    offered = [kind for kind in kinds if get_feature_switches().is_enabled_for(f"imports:{kind.code}", viewer)]
     return serve_list(request, listing, "imports/past.html", {"kinds": offered})
 
 
 def _name_importers(rows: list[Import]) -> list[Import]:
-    called = names(row.by for row in rows)
+    called = get_public_actor_names(row.by for row in rows)
     for row in rows:
         vars(row)["importer"] = called.get(row.by, "")
     return rows
@@ -96,7 +96,7 @@ def _name_importers(rows: list[Import]) -> list[Import]:
 def _build_context(source: Import, request: Request) -> dict[str, Any]:
     viewer, now = request.viewer, timezone.now()
     problems = _returned(source, viewer)
-    called = names([source.by, source.undone_by])
+    called = get_public_actor_names([source.by, source.undone_by])
     return {
         "import": source,
         "kind": KINDS[source.kind],
@@ -117,10 +117,10 @@ def _is_undoable(source: Import) -> bool:
     return stored and (source.made.exists() or source.changes.exists())
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def one(request: Request, uuid: UUID) -> HttpResponse:
     """Show one import: its counts, its rejected rows, and anything that an undo could not reverse."""
-    source = gate.get(Import.objects.all(), request.viewer, "read", uuid=uuid)
+    source = gate.get_visible_or_404(Import.objects.all(), request.viewer, "read", uuid=uuid)
     record = Record(
         title=source.name or KINDS[source.kind].title,
         url=request.path,
@@ -149,11 +149,11 @@ def _returned(source: Import, viewer: Viewer) -> list[Problem]:
     return staging.problems_of(str(source.upload))
 
 
-@page(signed_in=True, get=False, post=True)
+@declare_page_access(signed_in=True, get=False, post=True)
 def undo(request: Request, uuid: UUID) -> HttpResponse:
     """Undo everything an import did, except rows that later data depends on."""
-    source = gate.get(Import.objects.all(), request.viewer, "read", uuid=uuid)
-    with press(request):
+    source = gate.get_visible_or_404(Import.objects.all(), request.viewer, "read", uuid=uuid)
+    with refusal_as_message(request):
         return redirect(_undo_import(source, request.viewer))
     return redirect("imports:one", uuid)
 
@@ -164,7 +164,7 @@ def _undo_import(source: Import, by: Viewer) -> str:
     if source.new + source.changed > MANY:
         with transaction.atomic():
             if undoing.begin(source, by=by, now=now):
-                job = jobs.ask(UNDO, by=by, now=now, facts={"import": str(source.uuid)})
+                job = jobs.enqueue_job(UNDO, by=by, now=now, facts={"import": str(source.uuid)})
                 return reverse("jobs:progress", args=[job.uuid])
     else:
         undoing.undo(source, by=by, now=now)

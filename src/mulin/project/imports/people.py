@@ -15,15 +15,15 @@ from mulin.core import typed
 from mulin.core.gate import Viewer
 from mulin.core.people import matching
 from mulin.core.people import phone as phones
-from mulin.core.people.actions import Listed, mark_left, register_many
-from mulin.core.people.actions.listed_facts import save_listed_facts
-from mulin.core.people.matching import Known, Said, Why, counts_rows
+from mulin.core.people.actions import ImportedPerson, bulk_register_people, record_departure
+from mulin.core.people.actions.listed_facts import save_imported_facts
+from mulin.core.people.matching import MatchDoubt, PersonInRow, RegisteredPerson, is_row_number
 from mulin.core.people.models import Mark, Person
-from mulin.core.places.many import add_doors, add_places
+from mulin.core.places.many import bulk_create_doors, bulk_create_places
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key
-from mulin.core.places.queries import community_path
-from mulin.core.records.days import local_day
+from mulin.core.places.normal import build_name_key
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.project.imports.atlas import Home
 from mulin.project.imports.by_number import find_meant
@@ -78,7 +78,7 @@ def _hidden_phones(sheet: Sheet, mapped: Mapped) -> list[str]:
     """Warn that masked phone numbers are ignored, so new residents will have none."""
     if "phone" not in mapped:
         return []
-    lines = [line.number for line in sheet.lines if phones.hidden(line.cells[mapped["phone"]].text)]
+    lines = [line.number for line in sheet.lines if phones.is_masked_phone(line.cells[mapped["phone"]].text)]
     if not lines:
         return []
     said = ngettext(
@@ -104,7 +104,7 @@ class _Row:
 
     said: Someone
     home: Home
-    known: Known | None = None
+    known: RegisteredPerson | None = None
     leaving: _Leaving | None = None
     news: News = NO_NEWS
 
@@ -119,7 +119,7 @@ class PeopleImport:
         self._leaving: dict[int, _Leaving] = {}
         self._taken: set[int] = set()
         self._undated = 0  # rows that say somebody is gone, but not since when
-        self._others: matching.Listed | None = None
+        self._others: matching.ImportedListIndex | None = None
         self._foreign_numbers: set[str] = set()
         self._grids = ListedGrids()
 
@@ -135,9 +135,9 @@ class PeopleImport:
         # The index of residents is large: it lives for the check only, so that writing can use its memory.
         further = FurtherFacts(sheet, by=self._by, now=self._now)
         numbered = {key for keys in further.holders.values() for key in keys}
-        residents = Residents(self._others or matching.ALONE, numbered)
+        residents = Residents(self._others or matching.EMPTY_LIST_INDEX, numbered)
         if not further.is_empty:
-            names = {name_key(line.cells[mapped["name"]].text) for line in sheet.lines}
+            names = {build_name_key(line.cells[mapped["name"]].text) for line in sheet.lines}
             further.load_people(numbered.union(residents.find_ids_by_name(names)))
         self._foreign_numbers = residents.find_foreign_numbers(self._reader.numbered)
         self._grids, take = ListedGrids(), partial(self._plan_resident_row, residents, further)
@@ -160,17 +160,21 @@ class PeopleImport:
         someone = self._read_row_person(row)
         if someone is None:
             return ""
-        listed = self._others or matching.ALONE
+        listed = self._others or matching.EMPTY_LIST_INDEX
         said = someone.said
-        if (said.year, said.phone, said.path) == (None, "", community_path(said.path)) and listed.is_repeated_row(said):
+        if (said.year, said.phone, said.path) == (None, "", get_community_path(said.path)) and listed.is_repeated_row(
+            said
+        ):
             raise Wrong("name", _("名单里有几位%(name)s。请写出生年份、门牌或电话。") % {"name": someone.name})
         leaving = self._read_departure(row)
         further.require_unique_number(row)
         answer = find_meant(residents, further, row, said, gone=leaving is not None)
-        if answer.why is Why.UNASKED and answer.ask[0].pk in self._taken:  # that one has her own row
-            answer = matching.Answer()
+        if answer.why is MatchDoubt.UNASKED and answer.ask[0].pk in self._taken:  # that one has her own row
+            answer = matching.MatchResult()
         known = answer.person
-        if (known and known.pk in self._taken) or (answer.why is Why.SEVERAL and all(one.pk < 0 for one in answer.ask)):
+        if (known and known.pk in self._taken) or (
+            answer.why is MatchDoubt.SEVERAL and all(one.pk < 0 for one in answer.ask)
+        ):
             raise Wrong("name", _("和前面一行重复了。是另一位，请写出生年份或电话，再在“同一位”这一列写“不是”。"))
         if answer.ask:
             raise Wrong("name", residents.format_match_question(answer, someone.name, self._reader))
@@ -184,7 +188,7 @@ class PeopleImport:
             mark = -1 - len(self._taken)
             news = further.compute_detail_changes(row, mark, someone.name, someone.home.path)
             self._taken.add(mark)
-            residents.add_resident(Known(mark, *said[:5]))
+            residents.add_resident(RegisteredPerson(mark, *said[:5]))
             self._rows.append(_Row(someone, someone.home, leaving=leaving, news=news))
             return "new"
         if not self._reader.may_edit_at(known.path):
@@ -201,9 +205,9 @@ class PeopleImport:
         """Read whether and when a row says that the resident left or died."""
         if not row.text(ENDED):
             return None
-        today, died = local_day(self._now), says_died(row.text(ENDED_WORDS))
+        today, died = to_local_date(self._now), says_died(row.text(ENDED_WORDS))
         try:
-            day = typed.day(row.text(ENDED_ON))
+            day = typed.parse_typed_date(row.text(ENDED_ON))
         except Refusal:
             self._undated += 1
             return _Leaving(today, day_unknown=True, died=died)
@@ -211,7 +215,7 @@ class PeopleImport:
             raise Wrong("name", _("离开的日子“%(text)s”不对，请核对。") % {"text": row.text(ENDED_ON)[:20]})
         return _Leaving(day, day_unknown=False, died=died)
 
-    def _plan_departure(self, row: Row, known: Known, name: str, leaving: _Leaving) -> str:
+    def _plan_departure(self, row: Row, known: RegisteredPerson, name: str, leaving: _Leaving) -> str:
         """Queue a registered resident's departure, changing nothing else in the record."""
         if known.left:
             return "same"
@@ -221,7 +225,7 @@ class PeopleImport:
         return "changed"
 
     def _plan_resident_update(
-        self, residents: Residents, further: FurtherFacts, row: Row, someone: Someone, known: Known
+        self, residents: Residents, further: FurtherFacts, row: Row, someone: Someone, known: RegisteredPerson
     ) -> str:
         said = someone.said
         home, record = someone.home, residents.get_surviving_record(known)
@@ -242,7 +246,9 @@ class PeopleImport:
         self._rows.append(_Row(someone, home, known, news=news))
         return "changed"
 
-    def _note_resident_changes(self, row: Row, someone: Someone, home: Home, known: Known, name: str) -> None:
+    def _note_resident_changes(
+        self, row: Row, someone: Someone, home: Home, known: RegisteredPerson, name: str
+    ) -> None:
         """Note a resident's changed name, door, phone number and birth year for the preview."""
         labels, who = {one.code: one.label for one in PEOPLE}, someone.name
         place, new = self._reader.atlas.by_path[known.path], f"{home.place.title}{home.door.code if home.door else ''}"
@@ -251,7 +257,7 @@ class PeopleImport:
         if known.path != home.path or known.left:
             row.note_change(who, labels["door"], _("离开了") if known.left else place.title, new)
         if someone.phone and known.phone != someone.said.phone:
-            row.note_change(who, labels["phone"], phones.mask(known.phone), someone.phone)
+            row.note_change(who, labels["phone"], phones.mask_phone(known.phone), someone.phone)
         row.note_change(who, labels["birth_year"], known.year, someone.birth_year or known.year)
 
     def write(self, journal: Journal) -> None:
@@ -260,26 +266,26 @@ class PeopleImport:
             journal.track_changes(Person, [*self._leaving, *(row.known.pk for row in self._rows if row.known)])
             for pk, person in Person.objects.in_bulk(self._leaving).items():
                 gone = self._leaving[pk]
-                mark_left(
+                record_departure(
                     person=person, on=gone.day, day_unknown=gone.day_unknown, died=gone.died, by=self._by, now=self._now
                 )
             if planned := self._reader.atlas.list_planned_places(row.home for row in self._rows):
-                add_places(rows=planned, by=self._by, now=self._now)
+                bulk_create_places(rows=planned, by=self._by, now=self._now)
                 journal.track_created(planned)
             for start in range(0, len(self._rows), AT_ONCE):
                 some = self._rows[start : start + AT_ONCE]
                 wanted = [(row.home.place, row.home.door) for row in some if row.home.door is not None]
-                doors = add_doors(wanted=wanted, by=self._by, now=self._now)
+                doors = bulk_create_doors(wanted=wanted, by=self._by, now=self._now)
                 journal.track_created(doors.values())
                 listed = [_listed(row, doors) for row in some]
-                new = register_many(listed=listed, by=self._by, now=self._now)
+                new = bulk_register_people(listed=listed, by=self._by, now=self._now)
                 journal.track_created(new)
                 keys = (person.pk for person in new)
                 news = [(row.known.pk if row.known else next(keys), row.news) for row in some]
                 numbers, marks = assign_news(news)
                 if numbers or marks:
                     journal.track_changes(Mark, [mark.pk for mark in marks if mark.pk])
-                    journal.track_created(save_listed_facts(numbers=numbers, marks=marks, by=self._by, now=self._now))
+                    journal.track_created(save_imported_facts(numbers=numbers, marks=marks, by=self._by, now=self._now))
             self._grids.write(journal, by=self._by)
 
 
@@ -292,14 +298,14 @@ def _check_entrance(home: Home, residents: Residents) -> None:
         raise Wrong("door", said % {"door": home.place.title})
 
 
-def _listed(row: _Row, doors: dict[str, Place]) -> Listed:
-    return Listed(
+def _listed(row: _Row, doors: dict[str, Place]) -> ImportedPerson:
+    return ImportedPerson(
         name=row.said.name if row.known is None or row.known.name != row.said.said.name else "",
         place=doors[row.home.path] if row.home.door is not None else row.home.place,
         phone=row.said.phone,
         birth_year=row.said.birth_year,
         source_key=row.said.number,
-        source_list=community_path(row.said.home.path),
+        source_list=get_community_path(row.said.home.path),
         known=row.known.pk if row.known else None,
         left_on=row.leaving.day if row.leaving else None,
         left_day_unknown=bool(row.leaving and row.leaving.day_unknown),
@@ -307,8 +313,8 @@ def _listed(row: _Row, doors: dict[str, Place]) -> Listed:
     )
 
 
-def _same(said: Said, home: Home, known: Known) -> bool:
+def _same(said: PersonInRow, home: Home, known: RegisteredPerson) -> bool:
     """Return whether a row adds nothing to a resident's record; a mere row number does not count."""
-    number = "" if counts_rows(said.number) else said.number
+    number = "" if is_row_number(said.number) else said.number
     told = (said.year or known.year, said.phone or known.phone, number or known.number)
     return (said.name, home.path, *told, False) == (known.name, known.path, *known[3:7])

@@ -10,14 +10,14 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.jobs.work import Work
+from mulin.core.jobs.work import JobRun
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Done, Fate, Row
-from mulin.core.people.phone import digits
-from mulin.core.places.normal import name_key
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.phone import extract_phone_digits
+from mulin.core.places.normal import build_name_key
 from mulin.core.records import retention
-from mulin.core.records.retention import Kept
+from mulin.core.records.retention import RetentionCategory
 from mulin.core.storage import StorageUnavailable
 from mulin.project.imports import staging
 from mulin.project.imports.staging import Staged
@@ -34,29 +34,32 @@ def staged_lists() -> Iterator[Staged]:
 
 def _is_in(person: Person, staged: Staged) -> bool:
     """Return whether any cell of an upload is the person's name or phone number."""
-    name, number = name_key(person.name), digits(person.phone)
+    name, number = build_name_key(person.name), extract_phone_digits(person.phone)
     try:
-        return any(name_key(text) == name or (bool(number) and digits(text) == number) for text in texts(staged.data))
+        return any(
+            build_name_key(text) == name or (bool(number) and extract_phone_digits(text) == number)
+            for text in texts(staged.data)
+        )
     except (BadTable, OSError):
         return False
 
 
-def _lines(person: Person) -> Iterator[Row]:
+def _lines(person: Person) -> Iterator[PersonalDataRow]:
     for staged in staged_lists():
         if _is_in(person, staged):
             at = datetime.fromisoformat(staged.at)
-            yield Row(at, _("等着导入的名单里有本人"), staged.name or staged.kind, _("导入"))
+            yield PersonalDataRow(at, _("等着导入的名单里有本人"), staged.name or staged.kind, _("导入"))
 
 
-def _fates(person: Person) -> Iterator[Fate]:
+def _fates(person: Person) -> Iterator[ErasureOutcome]:
     try:
         listed = any(_is_in(person, staged) for staged in staged_lists())
     except StorageUnavailable:
         listed = True  # every upload will go, see `_forget`
-    yield Fate(rows=listed)
+    yield ErasureOutcome(rows=listed)
 
 
-def _forget(person: Person, by: Viewer, now: datetime) -> Done:  # noqa: ARG001
+def _forget(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
     """Delete every upload that names the person; the uploader has the file and is told to remove them from it."""
     try:
         gone = [staged for staged in staged_lists() if _is_in(person, staged)]
@@ -64,12 +67,12 @@ def _forget(person: Person, by: Viewer, now: datetime) -> Done:  # noqa: ARG001
             staging.drop(staged.uuid)
         staging.drop_strays(before=now)  # nobody can ask for them any more, and she may stand in one
     except StorageUnavailable:  # her name will be gone when the store is back, so all earlier uploads go then
-        jobs.ask(DROP_EARLIER, by=SYSTEM, now=now)
-        return Done(0)
-    return Done(len(gone))
+        jobs.enqueue_job(DROP_EARLIER, by=SYSTEM, now=now)
+        return ErasureResult(0)
+    return ErasureResult(len(gone))
 
 
-def _drop_earlier(work: Work) -> None:
+def _drop_earlier(work: JobRun) -> None:
     with work.held():
         _drop([row for row in staged_lists() if datetime.fromisoformat(row.at) <= work.job.asked_at], work.now())
         staging.drop_strays(before=work.job.asked_at)
@@ -91,4 +94,4 @@ def register() -> None:
     personal_data.register("imports", title, lines=_lines, fates=_fates, erase=_forget, covers=[], rank=30)
     jobs.register(DROP_EARLIER, _drop_earlier, title=gettext_lazy("删除文件"))
     source = gettext_lazy("只等一天，等人决定要不要导入")
-    retention.register(Kept("imports.staged", title, 1, source, _due, _drop, most=1))
+    retention.register(RetentionCategory("imports.staged", title, 1, source, _due, _drop, most=1))

@@ -12,19 +12,19 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.actions import (
     LONGEST_NAME,
     LONGEST_PATH,
-    check_level,
-    clean_code,
-    clean_name,
-    place_on_map,
-    rename,
+    clean_place_code,
+    clean_place_name,
+    rename_place,
+    set_place_location,
+    validate_place_level,
 )
-from mulin.core.places.coordinates import Coordinates
+from mulin.core.places.coordinates import CoordinateSystem
 from mulin.core.places.door_names import derive_door_name
-from mulin.core.places.many import add_places
+from mulin.core.places.many import bulk_create_places
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import name_key, tidy
+from mulin.core.places.normal import build_name_key, collapse_whitespace
 from mulin.core.places.queries import COMMUNITIES
-from mulin.core.typed import phones, plain
+from mulin.core.typed import normalize_input, phones
 from mulin.project.imports.atlas import Atlas
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
@@ -33,8 +33,8 @@ from mulin.project.imports.row_numbers import find_row_numbers
 from mulin.project.spreadsheet import Sheet
 from mulin.project.spreadsheet.fields import PLACES, Mapped
 
-_KINDS = {name_key(text): kind for kind in Kind for text in (kind.value, str(kind.label))} | {
-    name_key(text): kind
+_KINDS = {build_name_key(text): kind for kind in Kind for text in (kind.value, str(kind.label))} | {
+    build_name_key(text): kind
     for text, kind in {
         "行政村": Kind.VILLAGE, "居委会": Kind.COMMUNITY, "自然村落": Kind.HAMLET, "楼": Kind.BUILDING,
         "楼房": Kind.BUILDING, "幢": Kind.BUILDING, "栋": Kind.BUILDING, "组": Kind.BUILDING, "门牌": Kind.DOOR,
@@ -44,7 +44,7 @@ _KINDS = {name_key(text): kind for kind in Kind for text in (kind.value, str(kin
 
 
 def _kind(text: str) -> Kind | None:
-    kind = _KINDS.get(name_key(text))
+    kind = _KINDS.get(build_name_key(text))
     if kind is None:
         labels = _("、").join(str(one.label) for one in Kind)
         raise Wrong("kind", _("类别只能写：%(kinds)s。") % {"kinds": labels})
@@ -56,7 +56,7 @@ def _is_another_place(known: Place, name: str) -> bool:
 
     The code of a building or door is its number, so a new name is another place only if it has another number.
     """
-    old, new = known.name_key, name_key(name, LONGEST_NAME)
+    old, new = known.name_key, build_name_key(name, LONGEST_NAME)
     if old == new or not find_row_numbers([known.code]):
         return False
     if known.kind not in {Kind.BUILDING, Kind.DOOR}:
@@ -77,7 +77,7 @@ class PlacesImport:
         by: Viewer,
         now: datetime,
         community: Place | None = None,
-        coordinates: str = Coordinates.WGS84,
+        coordinates: str = CoordinateSystem.WGS84,
     ) -> None:
         self._by, self._now, self._community, self._coordinates = by, now, community, coordinates
         self._atlas = Atlas()
@@ -111,17 +111,19 @@ class PlacesImport:
 
     def _resolve_valid_parent(self, kind: Kind, text: str) -> Place | None:
         parent = self._find_parent_place(kind, text)
-        check_level(parent.kind if parent else None, kind)
+        validate_place_level(parent.kind if parent else None, kind)
         return parent
 
     def _plan_place_row(self, row: Row) -> str:
-        name = row.parse_field("name", "", clean_name, row.text("name"), LONGEST_NAME)
+        name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
         point = row.parse_field("lat", None, read_point, row.text("lat"), row.text("lon"), self._coordinates)
         lon, lat = point or (None, None)
         kind, code, parent = row.parse_field("kind", None, _kind, row.text("kind")), "", None
         if kind is not None:
-            code = row.parse_field("code", "", clean_code, kind, row.text("code"))
-            parent = row.parse_field("parent", None, self._resolve_valid_parent, kind, plain(row.text("parent")))
+            code = row.parse_field("code", "", clean_place_code, kind, row.text("code"))
+            parent = row.parse_field(
+                "parent", None, self._resolve_valid_parent, kind, normalize_input(row.text("parent"))
+            )
         if row.faults or kind is None:
             return ""
         above = parent.path if parent else ""
@@ -131,7 +133,9 @@ class PlacesImport:
         if before is not None and _is_another_place(before, name):
             said = _("代号 %(code)s 是%(name)s的。改了名，请到“地方”里改；是另一处，请换一个代号。")
             raise Wrong("code", said % {"code": code, "name": before.title})
-        phone = row.parse_field("phone", "", phones.clean, row.text("phone"), [before.phone] if before else [])
+        phone = row.parse_field(
+            "phone", "", phones.clean_phone_number, row.text("phone"), [before.phone] if before else []
+        )
         if row.faults:
             return ""
         if parent and kind == Kind.DOOR and not (before and before.name == name):
@@ -141,8 +145,8 @@ class PlacesImport:
             code=code,
             path=path,
             name=name,
-            name_key=name_key(name, LONGEST_NAME),
-            name_en=tidy(row.text("name_en"))[:120] or (before.name_en if before else ""),
+            name_key=build_name_key(name, LONGEST_NAME),
+            name_en=collapse_whitespace(row.text("name_en"))[:120] or (before.name_en if before else ""),
             phone=phone or (before.phone if before else ""),
             lat_e7=lat if lat is not None else before.lat_e7 if before else None,
             lon_e7=lon if lon is not None else before.lon_e7 if before else None,
@@ -181,13 +185,13 @@ class PlacesImport:
         """Save the validated places, all or none."""
         with transaction.atomic():
             journal.track_changes(Place, [old.pk for old, _new in self._changed])
-            add_places(rows=self._new, by=self._by, now=self._now)
+            bulk_create_places(rows=self._new, by=self._by, now=self._now)
             journal.track_created(self._new)
             for old, new in self._changed:
                 self._update_place(old, new)
 
     def _update_place(self, old: Place, new: Place) -> None:
         if (old.name, old.name_en, old.phone) != (new.name, new.name_en, new.phone):
-            rename(place=old, name=new.name, name_en=new.name_en, phone=new.phone, by=self._by, now=self._now)
+            rename_place(place=old, name=new.name, name_en=new.name_en, phone=new.phone, by=self._by, now=self._now)
         if (old.lat_e7, old.lon_e7) != (new.lat_e7, new.lon_e7):
-            place_on_map(place=old, lat_e7=new.lat_e7, lon_e7=new.lon_e7, by=self._by, now=self._now)
+            set_place_location(place=old, lat_e7=new.lat_e7, lon_e7=new.lon_e7, by=self._by, now=self._now)

@@ -21,7 +21,7 @@ from typing import Any, TypeVar
 from django.utils.translation import gettext as _
 
 from mulin.core.refusals import Refusal
-from mulin.core.typed.identity_numbers import mask_numbers
+from mulin.core.typed.identity_numbers import mask_identity_numbers_in_text
 from mulin.project.imports.questions import Question
 from mulin.project.spreadsheet import BROKEN, Sheet
 from mulin.project.spreadsheet.field import Field
@@ -202,7 +202,9 @@ def walk(sheet: Sheet, fields: tuple[Field, ...], mapped: Mapped, take: Read, pr
         if row.faults:
             wrong = sorted(row.faults.items(), key=lambda fault: order.index(fault[0]) if fault[0] else -1)
             # Messages may quote a cell, so identity numbers in them are masked.
-            plan.problems += [Problem(line.number, labels.get(code, ""), mask_numbers(what)) for code, what in wrong]
+            plan.problems += [
+                Problem(line.number, labels.get(code, ""), mask_identity_numbers_in_text(what)) for code, what in wrong
+            ]
         else:
             plan.count_outcome(outcome)
             plan.add_changes(row.changes)

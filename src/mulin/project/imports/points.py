@@ -7,17 +7,17 @@ import re
 from django.utils.translation import gettext as _
 
 from mulin.core.places import geometry
-from mulin.core.places.coordinates import Coordinates, to_wgs84
+from mulin.core.places.coordinates import CoordinateSystem, convert_to_wgs84
 from mulin.core.places.geometry import E7, Point
 from mulin.core.refusals import Refusal
-from mulin.core.typed import plain
+from mulin.core.typed import normalize_input
 from mulin.project.imports.plan import Wrong
 from mulin.project.spreadsheet import Sheet
 from mulin.project.spreadsheet.fields import Mapped
 from mulin.project.spreadsheet.whose import HIDDEN
 
 _PAIR = re.compile(r"\s*([-+\d.]+)\s*[,，;；、\s]\s*([-+\d.]+)\s*")
-_MAPS = {"高德": Coordinates.GCJ02, "腾讯": Coordinates.GCJ02, "百度": Coordinates.BD09}
+_MAPS = {"高德": CoordinateSystem.GCJ02, "腾讯": CoordinateSystem.GCJ02, "百度": CoordinateSystem.BD09}
 EAST = (73 * E7, 136 * E7)  # longitudes of China; its latitudes are smaller than any of them
 
 
@@ -29,7 +29,7 @@ def read_point(lat: str, lon: str, coordinates: str) -> Point | None:
     Wrong
         One of them is missing, none, or the two stand in each other's column.
     """
-    lat, lon = plain(lat), plain(lon)
+    lat, lon = normalize_input(lat), normalize_input(lon)
     pair = _PAIR.fullmatch(lat)
     if pair and not lon:
         lat, lon = pair.groups()
@@ -41,8 +41,10 @@ def read_point(lat: str, lon: str, coordinates: str) -> Point | None:
         raise Wrong("lon" if lat else "lat", _("经度和纬度要一起写。"))
     if _is_east(lat) and not _is_east(lon):
         raise Wrong("lat", _("纬度和经度好像写反了：%(lat)s 是经度。") % {"lat": lat})
-    north, east = geometry.e7(lat, 90), geometry.e7(lon, 180)
-    return to_wgs84(east, north, coordinates) if north or east else None  # exports write 0, 0 where they know none
+    north, east = geometry.parse_degrees(lat, 90), geometry.parse_degrees(lon, 180)
+    return (
+        convert_to_wgs84(east, north, coordinates) if north or east else None
+    )  # exports write 0, 0 where they know none
 
 
 def named(heads: tuple[str, ...]) -> str:
@@ -55,17 +57,17 @@ def named(heads: tuple[str, ...]) -> str:
     of_points = " ".join(head for head in heads if re.search("[经纬]度|坐标", head))
     maps = {str(source) for name, source in _MAPS.items() if name in of_points}
     signs = re.sub(r"[^a-z0-9 ]", "", " ".join(heads).lower())
-    return next((str(source) for source in Coordinates if source in signs), maps.pop() if len(maps) == 1 else "")
+    return next((str(source) for source in CoordinateSystem if source in signs), maps.pop() if len(maps) == 1 else "")
 
 
-def first_point(sheet: Sheet, mapped: Mapped) -> dict[Coordinates, str]:
+def first_point(sheet: Sheet, mapped: Mapped) -> dict[CoordinateSystem, str]:
     """Return where a list's first point would lie under each coordinate system; empty if it has no points."""
     if "lat" not in mapped:
         return {}
     for line in sheet.lines:
         texts = [line.cells[mapped[code]].text if code in mapped else "" for code in ("lat", "lon")]
         try:
-            found = {source: read_point(texts[0], texts[1], source) for source in Coordinates}
+            found = {source: read_point(texts[0], texts[1], source) for source in CoordinateSystem}
         except (Wrong, Refusal):
             continue
         if all(found.values()):

@@ -20,12 +20,12 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.actions.facilities import VERB
 from mulin.core import jobs
-from mulin.core.pages import Request, page
-from mulin.core.places.coordinates import Coordinates
-from mulin.core.places.queries import communities
-from mulin.core.places.walking import ground
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.coordinates import CoordinateSystem
+from mulin.core.places.queries import list_communities
+from mulin.core.places.walking import load_walking_map
 from mulin.core.records import idempotency
-from mulin.core.submit import press, status
+from mulin.core.submit import get_form_status_code, refusal_as_message
 from mulin.project.imports import history, memory, returned, staging, workbooks
 from mulin.project.imports.background import KIND
 from mulin.project.imports.forms import MappingForm, QuestionsForm
@@ -47,7 +47,7 @@ AROUND = 800  # metres shown round a point, so that the other maps' places for i
 QUICK = 500  # rows that are checked and written while one waits; more are brought in in the background
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def staged(request: Request, uuid: UUID) -> HttpResponse:
     """Preview what an uploaded list would do; a POST imports its valid rows."""
     there = Import.objects.filter(upload=uuid, by=request.viewer.ref).first()
@@ -109,7 +109,7 @@ def _preview(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet)
         context |= {"asks": bool(draft.asked), "can_store": plan.good and not (draft.open_questions or awaits_map)}
     context["remembered"] = not form.chosen and bool(last.columns)
     context |= _problems(request, plan.problems if plan else staging.problems_of(upload.uuid))
-    return render(request, "imports/staged.html", context, status=status(request))
+    return render(request, "imports/staged.html", context, status=get_form_status_code(request))
 
 
 def _keep_choices(upload: staging.Staged, sheet: Sheet, draft: Draft) -> None:
@@ -124,7 +124,7 @@ def _said(request: Request, upload: staging.Staged) -> HttpResponse:
     kind = KINDS.get(request.POST.get("instead", upload.kind))
     if kind is not None and request.viewer.can_somewhere(kind.verb):
         sheet, asked = request.POST.get("sheet", upload.sheet)[:120], request.POST.get("coordinates", "")
-        coordinates = asked if asked in Coordinates else upload.coordinates
+        coordinates = asked if asked in CoordinateSystem else upload.coordinates
         answers = upload.answers if (kind.code, sheet) == (upload.kind, upload.sheet) else {}
         staging.note(replace(upload, kind=kind.code, sheet=sheet, coordinates=coordinates, answers=answers))
     return redirect("imports:staged", upload.uuid)
@@ -170,7 +170,7 @@ def _wants_another_look(request: Request, draft: Draft) -> bool:
 
 
 def _mapping(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet, last: memory.Memory) -> MappingForm:
-    own = communities().filter(request.viewer.build_scope_filter(kind.verb, "path"))
+    own = list_communities().filter(request.viewer.build_scope_filter(kind.verb, "path"))
     given: Any = request.POST if request.method == "POST" else request.GET if request.GET.get("mapped") else None
     if given is None:
         given = MappingForm.build_form_data(kind.fields, last.choose_columns(kind.fields, sheet.head))
@@ -198,10 +198,10 @@ def _shown(request: Request, upload: staging.Staged, kind: Kind, sheet: Sheet, m
     }
 
 
-def _maps(request: Request, sheet: Sheet, mapped: Mapped) -> list[tuple[Coordinates, str]]:
+def _maps(request: Request, sheet: Sheet, mapped: Mapped) -> list[tuple[CoordinateSystem, str]]:
     """Link to a map of the list's first point under each coordinate system, if a base map is available."""
     where = first_point(sheet, mapped)
-    drawn = request.viewer.can_somewhere(VERB) and ground(timezone.now()) is not None
+    drawn = request.viewer.can_somewhere(VERB) and load_walking_map(timezone.now()) is not None
     return [
         (source, f"{reverse('nearby:map')}?{urlencode({'at': at, 'half': AROUND, 'points': at})}" if drawn else "")
         for source, at in where.items()
@@ -226,9 +226,9 @@ def _write(
 ) -> tuple[Plan | None, Import | None]:
     """Revalidate and store the valid rows exactly once; no import results if none is valid or the write is refused."""
     by, now, key = request.viewer, timezone.now(), f"import:{upload.uuid}"
-    with press(request):
+    with refusal_as_message(request):
         with transaction.atomic():
-            earlier = idempotency.claim(key, now=now)
+            earlier = idempotency.claim_form_token(key, now=now)
             if earlier is not None:
                 return None, Import.objects.get(uuid=earlier)
             source = history.begin(
@@ -257,7 +257,7 @@ def _write(
                 transaction.set_rollback(True)
                 return plan, None
             history.finish(source)
-            idempotency.settle(key, str(source.uuid))
+            idempotency.store_form_token_result(key, str(source.uuid))
         if plan.problems:
             staging.set_problems(upload.uuid, plan.problems)
         else:
@@ -271,7 +271,7 @@ def _ask(request: Request, upload: staging.Staged, form: MappingForm, draft: Dra
     now, place = timezone.now(), form.community()
     pressed = "".join(sign for sign in request.POST.get("key", "")[:32] if sign.isascii() and sign.isalnum())
     with transaction.atomic():
-        job = jobs.ask(
+        job = jobs.enqueue_job(
             KIND,
             by=request.viewer,
             now=now,

@@ -26,12 +26,12 @@ class Measure(NamedTuple):
 
 def show_sum(fen: int) -> str:
     """Format fen as yuan, adding 万 or 亿 for large sums so that nobody has to count zeros."""
-    exact = _("%(n)s 元") % {"n": costs.figure(fen)}
+    exact = _("%(n)s 元") % {"n": costs.format_hundredths(fen)}
     if fen < 10 * WAN or get_language() == "en":
         return exact
     size, unit = (YI, "亿元") if fen >= YI else (WAN, "万元")
     rounded = (fen * 100 + size // 2) // size
-    return f"{exact}（{'' if rounded * size == fen * 100 else '≈'}{costs.figure(rounded)} {unit}）"
+    return f"{exact}（{'' if rounded * size == fen * 100 else '≈'}{costs.format_hundredths(rounded)} {unit}）"
 
 
 def in_unit(text: str, unit: str) -> str:
@@ -40,21 +40,21 @@ def in_unit(text: str, unit: str) -> str:
 
 
 def _counted(name: str, show: Callable[[int], str], *words: str) -> Measure:
-    return Measure(name, lambda text, unit: typed.read_count(in_unit(text, unit), *words), show)
+    return Measure(name, lambda text, unit: typed.parse_counted_quantity(in_unit(text, unit), *words), show)
 
 
 MONEY = Measure(
-    "money", lambda text, unit: typed.read_sum(text.partition("/")[0], unit), show_sum, tuple(typed.MONEY_UNITS)
+    "money", lambda text, unit: typed.parse_money(text.partition("/")[0], unit), show_sum, tuple(typed.MONEY_UNITS)
 )
-AREA = Measure("area", typed.read_area, lambda area: wording.area(area) or "0", tuple(typed.AREA_UNITS))
+AREA = Measure("area", typed.parse_area, lambda area: wording.area(area) or "0", tuple(typed.AREA_UNITS))
 MEASURES = {
     "fen": MONEY,
     "yearly": MONEY,
     "arrears": MONEY,
     "area": AREA,
     "shares": _counted("shares", wording.shares, "股", "份"),
-    "count": _counted("copies", costs.figure, "册", "本"),
-    "capacity": _counted("households", costs.figure, "户"),
+    "count": _counted("copies", costs.format_hundredths, "册", "本"),
+    "capacity": _counted("households", costs.format_hundredths, "户"),
 }
 
 

@@ -16,7 +16,7 @@ from mulin.core import costs
 from mulin.core.access.capabilities import ROLES
 from mulin.core.places import geometry, opening_hours
 from mulin.core.places.models import Need, Place, StepFree
-from mulin.core.typed.identity_numbers import mask_numbers
+from mulin.core.typed.identity_numbers import mask_identity_numbers_in_text
 from mulin.project.imports.atlas import Home
 from mulin.project.imports.care import HelpersImport, HomesImport
 from mulin.project.imports.plan import Plan, Row
@@ -88,7 +88,7 @@ def _show(value: object) -> str | None:
         (bool, lambda one: _("是") if one else _("否")),
         (str | int | date, str),
         (Home, lambda home: f"{home.place.title} {home.door.code}" if home.door else home.place.title),
-        (opening_hours.Hours, opening_hours.said),
+        (opening_hours.OpeningHours, opening_hours.describe_opening_hours),
     )
     found = next((way(value) for types, way in ways if isinstance(value, types)), None)
     found = getattr(value, "title", None) or getattr(value, "name", None) if found is None else found
@@ -99,7 +99,7 @@ def _show_rise(rise: int, years: int, fen: int) -> str:
     if fen:
         return _("每 %(n)s 年涨 %(sum)s") % {"n": years, "sum": MEASURES["yearly"].show(fen)}
     said = _("每年涨 %(rise)s%%") if years == 1 else _("每 %(n)s 年涨 %(rise)s%%")
-    return said % {"n": years, "rise": costs.figure(rise)} if rise else _("不涨")
+    return said % {"n": years, "rise": costs.format_hundredths(rise)} if rise else _("不涨")
 
 
 def _show_value(code: str, value: Any, labels: Mapping[str, Words]) -> str | None:
@@ -126,7 +126,7 @@ def _place_values(row: Row, columns: Mapping[str, object]) -> dict[str, Any]:
         spot = next((code for code in ("where", "door") if row.text(code)), "community")
         values[spot] = values.pop("community")[0]
     if isinstance(point := values.get("lat"), tuple):
-        lon, lat = map(geometry.degrees, point)
+        lon, lat = map(geometry.format_degrees, point)
         values |= {"lat": lat, "lon": lon} if "lon" in columns else {"lat": f"{lat}, {lon}"}
     values.pop("words", None)  # kept word for word
     return values
@@ -151,11 +151,15 @@ def _read_row(
         value = _show_value(one.code, values[one.code], labels) if one.code in values else None
         if one.code == "birth_year" and row.text("birth_date"):
             value = row.text("birth_date")
-        yield Reading(str(one.label), mask_numbers(text), mask_numbers(_read_cell(row, one.code, text, value)))
+        yield Reading(
+            str(one.label),
+            mask_identity_numbers_in_text(text),
+            mask_identity_numbers_in_text(_read_cell(row, one.code, text, value)),
+        )
     for column, (label, describe) in sorted(draft.further.items()):
         text = line.cells[column].text
         value = describe(text) or (_("不存") if text else "")
-        yield Reading(label, mask_numbers(text), "" if value == text else value)
+        yield Reading(label, mask_identity_numbers_in_text(text), "" if value == text else value)
 
 
 def _figures(plan: Plan, fields: list[Field]) -> Iterator[Figures]:

@@ -13,12 +13,20 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.core.people import phone as phones
-from mulin.core.people.candidates import Candidates
-from mulin.core.people.matching import Answer, Known, Listed, Said, Why, is_institution, match
+from mulin.core.people.candidates import CandidateIndex
+from mulin.core.people.matching import (
+    ImportedListIndex,
+    MatchDoubt,
+    MatchResult,
+    PersonInRow,
+    RegisteredPerson,
+    is_institution,
+    match_row_to_person,
+)
 from mulin.core.people.models import Person
-from mulin.core.people.sensitive import in_batches
-from mulin.core.places.queries import community_path
-from mulin.core.records.days import local_day
+from mulin.core.people.sensitive import split_into_batches
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.days import to_local_date
 from mulin.project.imports.row_numbers import compare_names, find_row_numbers
 from mulin.project.imports.who import Reader
 
@@ -29,24 +37,26 @@ COLUMNS = (
 
 @lru_cache(maxsize=64)  # everybody of one list was registered at the same moment
 def _year(moment: datetime) -> int:
-    return local_day(moment).year
+    return to_local_date(moment).year
 
 
-def _known(pk: int, key: str, facts: Sequence[Any]) -> Known:
+def _known(pk: int, key: str, facts: Sequence[Any]) -> RegisteredPerson:
     path, year, phone, number, of, left, added = facts
-    listed = f"{of or community_path(path)}#{number}" if number else ""
-    return Known(pk, key, intern(path), year, phones.digits(phone), listed, left is not None, _year(added))
+    listed = f"{of or get_community_path(path)}#{number}" if number else ""
+    return RegisteredPerson(
+        pk, key, intern(path), year, phones.extract_phone_digits(phone), listed, left is not None, _year(added)
+    )
 
 
 class Residents:
     """An index of all registered residents, searched by the details in an import row."""
 
-    def __init__(self, listed: Listed, numbered: Collection[int] = ()) -> None:
+    def __init__(self, listed: ImportedListIndex, numbered: Collection[int] = ()) -> None:
         """Load all residents; `numbered` are the primary keys of those whose identity number is in the list."""
-        self.numbered: dict[int, Known] = {}
-        self._listed, self._candidates = listed, Candidates(listed)
+        self.numbered: dict[int, RegisteredPerson] = {}
+        self._listed, self._candidates = listed, CandidateIndex(listed)
         self._names: dict[int, str] = {}  # where a name is written otherwise than it is compared
-        self._merged: dict[int, Known] = {}  # the records that were kept, by their keys
+        self._merged: dict[int, RegisteredPerson] = {}  # the records that were kept, by their keys
         users: dict[str, list[str]] = defaultdict(list)  # names by telephone
         for pk, name, key, *facts in Person.objects.order_by("pk").values_list(*COLUMNS).iterator(chunk_size=5000):
             self.add_resident(one := _known(pk, key, facts))
@@ -73,36 +83,36 @@ class Residents:
             other, her = _known(kept, key, facts), self._merged[kept]
             self.add_resident(other._replace(left=her.left, year=other.year or her.year))
 
-    def get_surviving_record(self, one: Known) -> Known:
+    def get_surviving_record(self, one: RegisteredPerson) -> RegisteredPerson:
         """Return the surviving record of a resident who was found through a merged duplicate."""
         return self._merged.get(one.pk, one)
 
-    def add_resident(self, one: Known) -> None:
+    def add_resident(self, one: RegisteredPerson) -> None:
         """Add a resident to the index."""
         self._candidates.add(one)
 
     def find_ids_by_name(self, names: Collection[str]) -> list[int]:
         """Return the primary keys of everybody with one of the given normalised names."""
         rows = Person.objects.values_list("pk", flat=True)
-        return [pk for some in in_batches(sorted(names)) for pk in rows.filter(name_key__in=some)]
+        return [pk for some in split_into_batches(sorted(names)) for pk in rows.filter(name_key__in=some)]
 
-    def match_row(self, said: Said, *, gone: bool = False) -> Answer:
+    def match_row(self, said: PersonInRow, *, gone: bool = False) -> MatchResult:
         """Match a row to a resident; if the row says that the person has left, departed residents match too."""
         said = said._replace(shared_phone=True) if said.phone in self._shared_phones else said
         known = self._candidates.list_candidates(said)
         if gone:
             by_record = {one._replace(left=False): one for one in known}
-            answer = match(said, by_record, self._listed)
+            answer = match_row_to_person(said, by_record, self._listed)
             return replace(answer, person=by_record[answer.person]) if answer.person else answer
-        answer = match(said, known, self._listed)
+        answer = match_row_to_person(said, known, self._listed)
         if len(answer.ask) > 1 and all(
             one.name != said.name for one in answer.ask
         ):  # facts that fit several tell nobody
-            return match(said._replace(shared_phone=True), known, self._listed)
+            return match_row_to_person(said._replace(shared_phone=True), known, self._listed)
         return answer
 
     def find_foreign_numbers(self, listed: Mapping[str, Mapping[str, str]]) -> set[str]:
-        """Return the list's row numbers that must not be matched against stored ones, in the format of `Said`.
+        """Return the list's row numbers that must not be matched against stored ones, in the format of `PersonInRow`.
 
         `listed` holds names by community and number. One name that agrees does not show that it is the same list.
         """
@@ -123,15 +133,15 @@ class Residents:
         there = [one for one in self._candidates.list_at_door(path) if one.pk > 0 and not one.left]
         return bool(there) and not any(map(self._listed.has_name, there))
 
-    def get_display_name(self, one: Known) -> str:
+    def get_display_name(self, one: RegisteredPerson) -> str:
         """Return a resident's name as written, rather than normalised."""
         return self._names.get(one.pk, one.name)
 
-    def format_match_question(self, answer: Answer, name: str, reader: Reader) -> str:
+    def format_match_question(self, answer: MatchResult, name: str, reader: Reader) -> str:
         """Format the message that asks the user to settle an uncertain match, and says how to answer."""
         who = _("；").join(self._describe_candidate(one, reader) for one in answer.ask[:5])
         said = {"name": name, "who": who}
-        if answer.why is Why.UNASKED:
+        if answer.why is MatchDoubt.UNASKED:
             fits = _(
                 "写了“不是”，可是这一行和登记的%(who)s对得上。是这一位，请改成“是”；确实是另一位，请到“居民”里登记。"
             )
@@ -144,26 +154,26 @@ class Residents:
                 % said
             )
         asked = {
-            Why.SEVERAL: _("已经登记了%(who)s。"),
-            Why.MOVED: _("已经登记了%(who)s，门牌不一样。"),
-            Why.PHONE: _("已经登记了%(who)s，电话不一样。"),
-            Why.YEAR: _("已经登记了%(who)s，出生年份不一样。"),
-            Why.RENAMED: _("这里登记的是%(who)s，只有名字不一样。"),
-            Why.NUMBER: _("这个编号是%(who)s的。"),
-            Why.LEFT: _("%(who)s已经登记为离开了。"),
-            Why.ELSEWHERE: _("别的社区登记了%(who)s，电话一样。"),
-        }[answer.why or Why.MOVED]
+            MatchDoubt.SEVERAL: _("已经登记了%(who)s。"),
+            MatchDoubt.MOVED: _("已经登记了%(who)s，门牌不一样。"),
+            MatchDoubt.PHONE: _("已经登记了%(who)s，电话不一样。"),
+            MatchDoubt.YEAR: _("已经登记了%(who)s，出生年份不一样。"),
+            MatchDoubt.RENAMED: _("这里登记的是%(who)s，只有名字不一样。"),
+            MatchDoubt.NUMBER: _("这个编号是%(who)s的。"),
+            MatchDoubt.LEFT: _("%(who)s已经登记为离开了。"),
+            MatchDoubt.ELSEWHERE: _("别的社区登记了%(who)s，电话一样。"),
+        }[answer.why or MatchDoubt.MOVED]
         if answer.ask[0].pk < 0:
             asked = _("前面一行也有%(who)s。")
         how = _("%(asked)s是同一位，在“同一位”这一列写“是”，就照名单改；是另一位，写“不是”。")
         return how % {"asked": asked % said}
 
-    def _describe_candidate(self, one: Known, reader: Reader) -> str:
+    def _describe_candidate(self, one: RegisteredPerson, reader: Reader) -> str:
         """Describe a resident by name, with door, birth year and masked phone if the user may see them."""
         name = self.get_display_name(one)
         if not reader.may_edit_at(one.path):
             return name
         place = reader.atlas.by_path.get(one.path)
         born = _("%(year)s 年生") % {"year": one.year} if one.year else ""
-        facts = [place.title if place else "", born, phones.mask(one.phone)]
+        facts = [place.title if place else "", born, phones.mask_phone(one.phone)]
         return f"{name}（{_('，').join(fact for fact in facts if fact)}）"

@@ -25,9 +25,9 @@ from typing import Any, NamedTuple
 from django.utils import translation
 from django.utils.translation import gettext as _
 
-from mulin.core.csv_export import guarded
-from mulin.core.places.coordinates import Coordinates
-from mulin.core.places.normal import name_key
+from mulin.core.csv_export import escape_formula
+from mulin.core.places.coordinates import CoordinateSystem
+from mulin.core.places.normal import build_name_key
 from mulin.project.imports import commas, totals
 from mulin.project.imports.memory import Memory
 from mulin.project.imports.merged import find_groups
@@ -56,13 +56,13 @@ class File(NamedTuple):
 def _heads() -> set[str]:
     with translation.override("en"):
         english = _("哪里不对")
-    return {name_key(REASONS), name_key(english)}
+    return {build_name_key(REASONS), build_name_key(english)}
 
 
 def without_reasons(sheet: Sheet) -> Sheet:
     """Return a sheet without the reasons column of an earlier rejection and without example rows."""
     known, sheet = _heads(), _read_choices(sheet)
-    keep = [index for index, name in enumerate(sheet.head) if name_key(name) not in known]
+    keep = [index for index, name in enumerate(sheet.head) if build_name_key(name) not in known]
     examples = dict.fromkeys(line.number for line in sheet.lines if _is_example(line))
     if len(keep) == len(sheet.head) and not examples:
         return sheet
@@ -108,7 +108,7 @@ def format_choices(choices: Mapping[str, str]) -> str:
 def find_coordinates(sheet: Sheet) -> str:
     """Return the coordinate system chosen for the list that these rejected rows came from, or ""."""
     named = sheet.returned.get(COORDINATES, "")
-    return named if named in Coordinates.values else ""
+    return named if named in CoordinateSystem.values else ""
 
 
 def _is_example(line: Line) -> bool:
@@ -161,9 +161,9 @@ def _csv(data: bytes, above: Sequence[str], head: Sequence[str], rows: Iterable[
     separator = max(",\t;", key=data[:2000].decode(encoding, "replace").count)
     out = io.StringIO(newline="")
     writer = csv.writer(out, delimiter=separator)
-    writer.writerows([guarded(text), *[""] * (len(head) - 1)] for text in above)
-    writer.writerow(map(guarded, head))
-    writer.writerows([guarded(cell.text) for cell in row] for row in rows)
+    writer.writerows([escape_formula(text), *[""] * (len(head) - 1)] for text in above)
+    writer.writerow(map(escape_formula, head))
+    writer.writerows([escape_formula(cell.text) for cell in row] for row in rows)
     return File(mark + out.getvalue().encode(encoding, "replace"), f"text/csv; charset={encoding}", "csv")
 
 

@@ -15,7 +15,7 @@ from uuid import UUID, uuid4
 from django.conf import settings
 
 from mulin.core import storage
-from mulin.core.people.encryption import FILE_HEAD, check_file_key, decrypt_file, encrypt_file
+from mulin.core.people.encryption import FILE_HEAD, decrypt_file, encrypt_file, find_file_key
 from mulin.project.imports.plan import Problem
 
 FOLDER = "imports"
@@ -48,7 +48,7 @@ class Staged:
     @property
     def data(self) -> bytes:
         """Return the uploaded file's decrypted bytes."""
-        return decrypt_file(b"".join(storage.read_chunks(_name(self.uuid, "data"))))
+        return decrypt_file(b"".join(storage.read_file_chunks(_name(self.uuid, "data"))))
 
 
 def folder() -> Path:
@@ -65,19 +65,19 @@ def keep(data: bytes, *, kind: str, owner: str, name: str, now: datetime) -> Sta
     sweep(now=now)
     staged = Staged(str(uuid4()), kind, owner, name[:120], now.isoformat())
     # The file is encrypted because lists may hold identity numbers.
-    storage.save(_name(staged.uuid, "data"), encrypt_file(data))
+    storage.save_file(_name(staged.uuid, "data"), encrypt_file(data))
     note(staged)
     return staged
 
 
 def note(staged: Staged) -> None:
     """Save an upload's metadata, such as the chosen sheet and the answers so far."""
-    storage.save(_name(staged.uuid, "json"), json.dumps(asdict(staged), ensure_ascii=False).encode())
+    storage.save_file(_name(staged.uuid, "json"), json.dumps(asdict(staged), ensure_ascii=False).encode())
 
 
 def _load(uuid: UUID | str) -> Staged | None:
     try:
-        staged = Staged(**json.loads(storage.read(_name(uuid, "json")) or b""))
+        staged = Staged(**json.loads(storage.read_file(_name(uuid, "json")) or b""))
         datetime.fromisoformat(staged.at)
     except (OSError, ValueError, TypeError):
         return None
@@ -94,10 +94,10 @@ def find(uuid: UUID, *, owner: str, now: datetime) -> Staged | None:
     """Return an upload if it belongs to the owner, has not expired and can be decrypted."""
     staged = _load(uuid)
     try:
-        head = storage.read(_name(uuid, "data"), range(FILE_HEAD))
+        head = storage.read_file(_name(uuid, "data"), range(FILE_HEAD))
         if staged is None or head is None:
             return None
-        check_file_key(head)
+        find_file_key(head)
     except (OSError, ValueError, TypeError):
         return None
     fresh = now - datetime.fromisoformat(staged.at) < KEPT
@@ -108,15 +108,17 @@ def set_problems(uuid: str, problems: Sequence[Problem]) -> None:
     """Store an upload's validation problems beside it; an empty list deletes the stored ones."""
     name = _name(uuid, "problems")
     if problems:
-        storage.save(name, encrypt_file(json.dumps([astuple(one) for one in problems], ensure_ascii=False).encode()))
+        storage.save_file(
+            name, encrypt_file(json.dumps([astuple(one) for one in problems], ensure_ascii=False).encode())
+        )
     else:
-        storage.delete(name)
+        storage.delete_file(name)
 
 
 def problems_of(uuid: str) -> list[Problem]:
     """Return the validation problems stored for an upload."""
     try:
-        data = storage.read(_name(uuid, "problems"))
+        data = storage.read_file(_name(uuid, "problems"))
         return [Problem(*one) for one in json.loads(decrypt_file(data))] if data else []
     except (OSError, ValueError, TypeError):
         return []
@@ -125,7 +127,7 @@ def problems_of(uuid: str) -> list[Problem]:
 def drop(uuid: str) -> None:
     """Delete an upload, its metadata last, so that a retry can find what an interrupted attempt left."""
     for ending in ("problems", "data", "json"):
-        storage.delete(_name(uuid, ending))
+        storage.delete_file(_name(uuid, ending))
 
 
 def sweep(*, now: datetime) -> int:
@@ -145,5 +147,5 @@ def drop_strays(*, before: datetime) -> int:
     names = {file.name for file in files}
     strays = [file for file in files if f"{file.name.rpartition('.')[0]}.json" not in names and file.modified < before]
     for file in strays:
-        storage.delete(file.name)
+        storage.delete_file(file.name)
     return len(strays)

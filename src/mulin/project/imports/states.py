@@ -23,7 +23,7 @@ from typing import NamedTuple
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
-from mulin.core.places.normal import name_key, tidy
+from mulin.core.places.normal import build_name_key, collapse_whitespace
 from mulin.project.imports.questions import Draft, Question
 from mulin.project.spreadsheet.field import NOTHING, head_key
 from mulin.project.spreadsheet.fields import known_heads
@@ -230,7 +230,7 @@ def _find_column_of_ending(index: int, key: str, words: Vocabulary) -> Column | 
 
 def _read_cell(words: Vocabulary, column: Column, text: str) -> tuple[str, Ending | None] | None:
     """Return a cell's word to ask about, with its status if known; return None for a harmless cell."""
-    key = name_key(text)
+    key = build_name_key(text)
     if not key or text.lower() in NOTHING:
         return None
     if column.sort in {Sort.NAME, Sort.REMARK}:
@@ -253,10 +253,10 @@ def _read_cell(words: Vocabulary, column: Column, text: str) -> tuple[str, Endin
 
 
 def _read_state(words: Vocabulary, text: str) -> tuple[str, Ending | None] | None:
-    key = name_key(text)
+    key = build_name_key(text)
     found = None if words.is_active_status(key) else words.search_remark(text)
     if found is None:
-        return None if words.is_active_status(name_key(ASIDE.sub("", text))) else (key, None)
+        return None if words.is_active_status(build_name_key(ASIDE.sub("", text))) else (key, None)
     return (key, found[1]) if len(key) <= LONGEST_WORD and key.isalpha() else found
 
 
@@ -301,7 +301,7 @@ def describe_lines(lines: Sequence[int]) -> str:
 
 def _build_question(draft: Draft, words: Vocabulary, group: Group) -> Question:
     head, ending = draft.sheet.head[group.column.position], group.ending
-    texts = list(dict.fromkeys(tidy(text)[:QUOTED] for text in group.cells.values()))
+    texts = list(dict.fromkeys(collapse_whitespace(text)[:QUOTED] for text in group.cells.values()))
     quoted = "".join(_("“%(text)s”") % {"text": text} for text in texts[:NAMED]) + ("…" if texts[NAMED:] else "")
     facts = {"column": head, "words": quoted, "lines": describe_lines(list(group.cells))}
     if ending is None:

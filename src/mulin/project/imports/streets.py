@@ -76,11 +76,11 @@ def bring_in(raw: Any, found: list[Any], args: argparse.Namespace, *, now: datet
 
     from mulin.apps.nearby.actions.ways import read_ways  # noqa: PLC0415
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.places.queries import street  # noqa: PLC0415
+    from mulin.core.places.queries import find_subdistrict  # noqa: PLC0415
 
     source = f"OpenStreetMap，{args.file.name}"
     with transaction.atomic():
-        place = street() or _street(args, now)
+        place = find_subdistrict() or _street(args, now)
         houses = _houses([one for one in found if "building" in one.tags], now)
         survey = read_ways(raw=raw, source=source, credit=CREDIT, place=place, by=SYSTEM, now=now)
         places = _facilities(found, source, now)
@@ -92,13 +92,13 @@ def _street(args: argparse.Namespace, now: datetime) -> Any:
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.places.actions import add_place  # noqa: PLC0415
     from mulin.core.places.models import Kind  # noqa: PLC0415
-    from mulin.core.practices.actions import start_small, switch_practice  # noqa: PLC0415
+    from mulin.core.practices.actions import disable_optional_features, switch_feature  # noqa: PLC0415
 
     name = args.name or args.file.name.partition(".")[0]
     made = add_place(parent=None, kind=Kind.STREET, code=args.code, name=name, by=SYSTEM, now=now)
     add_place(parent=made, kind=Kind.COMMUNITY, code=f"{args.code}A", name=f"{name}社区", by=SYSTEM, now=now)
-    start_small(street=made, now=now)
-    switch_practice(code="nearby", place=made, on=True, by=SYSTEM, now=now)
+    disable_optional_features(street=made, now=now)
+    switch_feature(code="nearby", place=made, on=True, by=SYSTEM, now=now)
     return made
 
 
@@ -112,13 +112,13 @@ def _near(homes: list[Any], lon7: int, lat7: int) -> Any:
 def _houses(found: list[Any], now: datetime) -> int:
     from mulin.apps.nearby.rules import tags  # noqa: PLC0415
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.places.many import add_places  # noqa: PLC0415
+    from mulin.core.places.many import bulk_create_places  # noqa: PLC0415
     from mulin.core.places.models import Kind, Place  # noqa: PLC0415
-    from mulin.core.places.queries import communities  # noqa: PLC0415
+    from mulin.core.places.queries import list_communities  # noqa: PLC0415
 
     if Place.objects.filter(kind=Kind.BUILDING).exists():
         return 0
-    homes, count = list(communities()), defaultdict[str, int](int)
+    homes, count = list(list_communities()), defaultdict[str, int](int)
     rows = []
     for one in found:
         if not tags.is_home(one.tags):
@@ -135,7 +135,7 @@ def _houses(found: list[Any], now: datetime) -> int:
                 lat_e7=one.lat7, lon_e7=one.lon7,
             )
         )  # fmt: skip
-    add_places(rows=rows, by=SYSTEM, now=now)
+    bulk_create_places(rows=rows, by=SYSTEM, now=now)
     return len(rows)
 
 
@@ -144,10 +144,10 @@ def _facilities(found: list[Any], source: str, now: datetime) -> int:
     from mulin.apps.nearby.rules import tags  # noqa: PLC0415
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.places.models import Facility, Need  # noqa: PLC0415
-    from mulin.core.places.queries import communities  # noqa: PLC0415
-    from mulin.core.records.days import local_day  # noqa: PLC0415
+    from mulin.core.places.queries import list_communities  # noqa: PLC0415
+    from mulin.core.records.days import to_local_date  # noqa: PLC0415
 
-    homes, called = list(communities()), dict(Need.objects.order_by("starts_on").values_list("code", "name"))
+    homes, called = list(list_communities()), dict(Need.objects.order_by("starts_on").values_list("code", "name"))
     rows = defaultdict[str, list[Facility]](list)
     for one in found:
         need = tags.need_of(one.tags)
@@ -167,7 +167,7 @@ def _facilities(found: list[Any], source: str, now: datetime) -> int:
                 step_free=tags.step_free_of(one.tags),
                 key=f"osm:{one.kind}/{one.osm_id}",
                 source=source[:200],
-                starts_on=local_day(now),
+                starts_on=to_local_date(now),
             )
         )
     return sum(read_in(rows=some, source=source, place_path=path, by=SYSTEM, now=now) for path, some in rows.items())

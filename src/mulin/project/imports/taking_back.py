@@ -17,18 +17,18 @@ from mulin.apps.nearby.actions.facilities import Facts, change_facility, close_f
 from mulin.apps.sharing.actions import cataloguing
 from mulin.apps.voice.actions.mistaken import entered_by_mistake
 from mulin.apps.voice.models import Voice
-from mulin.core.access.actions import end_role
-from mulin.core.access.actions.logins import enable_login, opened_by_mistake
+from mulin.core.access.actions import revoke_role
+from mulin.core.access.actions.logins import discard_unused_login, enable_login
 from mulin.core.gate import Viewer
-from mulin.core.groups.actions import edit_group
-from mulin.core.groups.mistaken import remove_groups, reopen_group
+from mulin.core.groups.actions import update_group
+from mulin.core.groups.mistaken import delete_unused_groups, reopen_group
 from mulin.core.groups.models import Group
-from mulin.core.people.actions.listed_facts import remove_listed_facts, restore_mark
-from mulin.core.people.actions.mistaken import remove_people, restore_person
+from mulin.core.people.actions.listed_facts import delete_imported_facts, restore_mark
+from mulin.core.people.actions.mistaken import delete_unused_people, restore_person_fields
 from mulin.core.people.models import Mark, Person
-from mulin.core.places.actions import place_on_map, rename
-from mulin.core.places.listed_grids import remove_listed_grids, restore_listed_link
-from mulin.core.places.mistaken import remove_places
+from mulin.core.places.actions import rename_place, set_place_location
+from mulin.core.places.listed_grids import remove_imported_grids, restore_grid_link
+from mulin.core.places.mistaken import delete_unused_places
 from mulin.core.places.models import Facility, Place
 from mulin.core.refusals import Refusal
 from mulin.project.imports.journal import Values
@@ -49,15 +49,15 @@ class Way:
 
 
 def _people(rows: Sequence[Person], by: Viewer, now: datetime) -> dict[int, str]:
-    return remove_people(people=rows, by=by, now=now, but=OWN)
+    return delete_unused_people(people=rows, by=by, now=now, but=OWN)
 
 
 def _person(row: Person, old: Values, by: Viewer, now: datetime) -> None:
-    restore_person(person=row, values=old, by=by, now=now)
+    restore_person_fields(person=row, values=old, by=by, now=now)
 
 
 def _facts(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
-    remove_listed_facts(rows=rows, by=by, now=now)
+    delete_imported_facts(rows=rows, by=by, now=now)
     return {}
 
 
@@ -66,33 +66,33 @@ def _mark(row: Mark, old: Values, by: Viewer, now: datetime) -> None:
 
 
 def _places(rows: Sequence[Place], by: Viewer, now: datetime) -> dict[int, str]:
-    return remove_places(places=rows, by=by, now=now, but=OWN)
+    return delete_unused_places(places=rows, by=by, now=now, but=OWN)
 
 
 def _place(row: Place, old: Values, by: Viewer, now: datetime) -> None:
     was = {
         name: old.get(name, getattr(row, name)) for name in ("name", "name_en", "phone", "lat_e7", "lon_e7", "shape")
     }
-    rename(place=row, name=was["name"], name_en=was["name_en"], phone=was["phone"], by=by, now=now)
+    rename_place(place=row, name=was["name"], name_en=was["name_en"], phone=was["phone"], by=by, now=now)
     if {"lat_e7", "lon_e7", "shape"} & old.keys():
-        place_on_map(place=row, lat_e7=was["lat_e7"], lon_e7=was["lon_e7"], shape=was["shape"], by=by, now=now)
+        set_place_location(place=row, lat_e7=was["lat_e7"], lon_e7=was["lon_e7"], shape=was["shape"], by=by, now=now)
 
 
 def _grids(rows: Sequence[Any], by: Viewer, _now: datetime) -> dict[int, str]:
-    return remove_listed_grids(rows=rows, by=by)
+    return remove_imported_grids(rows=rows, by=by)
 
 
 def _grid_link(row: Any, old: Values, by: Viewer, _now: datetime) -> None:
-    restore_listed_link(link=row, grid=old["grid_id"], by=by)
+    restore_grid_link(link=row, grid=old["grid_id"], by=by)
 
 
 def _groups(rows: Sequence[Group], by: Viewer, now: datetime) -> dict[int, str]:
-    return remove_groups(groups=rows, by=by, now=now)
+    return delete_unused_groups(groups=rows, by=by, now=now)
 
 
 def _group(row: Group, old: Values, by: Viewer, now: datetime) -> None:
     was = {name: old.get(name, getattr(row, name)) for name in ("name", "name_en", "phone", "hours", "answers")}
-    edit_group(group=row, by=by, now=now, **was)
+    update_group(group=row, by=by, now=now, **was)
     if "ended_on" in old:
         reopen_group(group=row, by=by, now=now)
 
@@ -195,8 +195,8 @@ WAYS = {
     "places.GridPlace": Way(_grids, _grid_link),
     "places.Facility": Way(_facilities, _facility),
     "groups.Group": Way(_groups, _group),
-    "access.Login": Way(_each(opened_by_mistake), _login),
-    "access.RoleGrant": Way(_each(end_role), _never),
+    "access.Login": Way(_each(discard_unused_login), _login),
+    "access.RoleGrant": Way(_each(revoke_role), _never),
     "care.Helper": Way(_listed, _one_listed),
     "care.Assessment": Way(_listed, _one_listed),
     "sharing.Copy": Way(_copies, _copy),

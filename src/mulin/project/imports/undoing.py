@@ -51,7 +51,7 @@ class Stays(NamedTuple):
 def begin(source: Import, *, by: Viewer, now: datetime) -> bool:
     """Mark an import as being undone; return False if that has already begun or finished."""
     if by.ref != SYSTEM.ref:
-        gate.need(by, "undo", source)
+        gate.require_permission(by, "undo", source)
     with transaction.atomic():
         row = Import.objects.select_for_update().get(pk=source.pk)
         if row.state == Import.State.WRITING:
@@ -82,8 +82,8 @@ def step(source: Import, *, by: Viewer, now: datetime) -> bool:
         left = row.made.exists() or row.changes.exists()
         row.state = Import.State.PARTLY if left else Import.State.UNDONE
         row.save(update_fields=["state"])
-        vacuum.clean_indexes()
-        transaction.on_commit(vacuum.clean_file, robust=True)
+        vacuum.optimize_fts_tables()
+        transaction.on_commit(vacuum.checkpoint_database_wal, robust=True)
     return False
 
 

@@ -10,20 +10,20 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import (
-    ANSWERING,
     LONGEST_ENGLISH,
     LONGEST_KEY,
     LONGEST_NAME,
-    edit_group,
-    end_group,
-    found_group,
+    RESPONSIBLE_KINDS,
+    create_group,
+    dissolve_group,
+    update_group,
 )
-from mulin.core.groups.models import Group, Kind
+from mulin.core.groups.models import Group, GroupKind
 from mulin.core.people import phone as phones
-from mulin.core.places.actions import clean_name
+from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key, tidy
+from mulin.core.places.normal import build_name_key, collapse_whitespace
 from mulin.project.imports.atlas import Atlas
 from mulin.project.imports.journal import Journal
 from mulin.project.imports.plan import Plan, Progress, Row, Wrong, walk
@@ -32,12 +32,12 @@ from mulin.project.imports.states import ENDED
 from mulin.project.spreadsheet import Sheet
 from mulin.project.spreadsheet.fields import UNITS, Mapped
 
-_KINDS = {name_key(text): kind for kind in Kind for text in (kind.value, str(kind.label))} | {
-    name_key(text): kind
+_KINDS = {build_name_key(text): kind for kind in GroupKind for text in (kind.value, str(kind.label))} | {
+    build_name_key(text): kind
     for text, kind in {
-        "居委会": Kind.COMMITTEE, "村委会": Kind.COMMITTEE, "支部": Kind.BRANCH, "志愿队": Kind.TEAM,
-        "物业公司": Kind.PROPERTY, "单位": Kind.UNIT, "企业": Kind.UNIT, "公司": Kind.UNIT, "科室": Kind.BUREAU,
-        "街道办": Kind.OFFICE,
+        "居委会": GroupKind.COMMITTEE, "村委会": GroupKind.COMMITTEE, "支部": GroupKind.BRANCH, "志愿队": GroupKind.TEAM,
+        "物业公司": GroupKind.PROPERTY, "单位": GroupKind.UNIT, "企业": GroupKind.UNIT, "公司": GroupKind.UNIT, "科室": GroupKind.BUREAU,
+        "街道办": GroupKind.OFFICE,
     }.items()
 }  # fmt: skip
 _YES, _NO = {"是", "y", "yes", "1", "true", "承接"}, {"否", "n", "no", "0", "false", "不承接"}
@@ -46,7 +46,7 @@ _YES, _NO = {"是", "y", "yes", "1", "true", "承接"}, {"否", "n", "no", "0", 
 @dataclass(frozen=True)
 class _Row:
     key: str
-    kind: Kind
+    kind: GroupKind
     name: str
     name_en: str
     place: Place
@@ -79,7 +79,10 @@ class UnitsImport:
         """Validate every row and return the import plan, with all problems found."""
         self._rows, self._ending, self._seen = [], [], set()
         lines = reversed(sheet.lines) if "key" in mapped else ()  # of two rows with one code, the first has it
-        names = {tidy(line.cells[mapped["key"]].text): name_key(line.cells[mapped["name"]].text) for line in lines}
+        names = {
+            collapse_whitespace(line.cells[mapped["key"]].text): build_name_key(line.cells[mapped["name"]].text)
+            for line in lines
+        }
         self._listed_names, self._row_numbers = set(names.values()), find_row_numbers(names)
         stored = {key: group.name_key for key, group in self._by_key.items() if key in self._row_numbers}
         self._another_list = compare_names(names, stored).is_another_list
@@ -107,9 +110,9 @@ class UnitsImport:
 
     def _plan_unit_row(self, row: Row) -> str:
         kind = row.parse_field("kind", None, _kind, row.text("kind"))
-        name = row.parse_field("name", "", clean_name, row.text("name"), LONGEST_NAME)
-        phone = row.parse_field("phone", "", phones.clean, row.text("phone"), self._phones)
-        place = row.parse_field("community", None, self._resolve_unit_place, tidy(row.text("community")))
+        name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
+        phone = row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), self._phones)
+        place = row.parse_field("community", None, self._resolve_unit_place, collapse_whitespace(row.text("community")))
         key = row.parse_field("key", "", _key, row.text("key"))
         answers = row.parse_field("answers", None, _answers, row.text("answers"))
         if row.faults or kind is None or place is None:
@@ -117,14 +120,14 @@ class UnitsImport:
         if key in self._row_numbers and not self._is_row_number_unit_code(key, name, phone, place):
             key = ""
         known = self._find_existing_unit(key, name, kind, place)
-        key = known.key if known else key or f"{place.code}:{name_key(name)}"[:LONGEST_KEY]
+        key = known.key if known else key or f"{place.code}:{build_name_key(name)}"[:LONGEST_KEY]
         if key in self._seen or (known is None and key in self._by_key):
             raise Wrong("name", _("和前面一行重复了。") if key in self._seen else _("代号已经有了，请写另一个代号。"))
         self._seen.add(key)
         if answers is None:
-            answers = known.answers if known else kind in ANSWERING
-        hours = tidy(row.text("hours"))[:80] or (known.hours if known else "")
-        name_en = tidy(row.text("name_en"))[:LONGEST_ENGLISH] or (known.name_en if known else "")
+            answers = known.answers if known else kind in RESPONSIBLE_KINDS
+        hours = collapse_whitespace(row.text("hours"))[:80] or (known.hours if known else "")
+        name_en = collapse_whitespace(row.text("name_en"))[:LONGEST_ENGLISH] or (known.name_en if known else "")
         unit = _Row(key, kind, name, name_en, place, phone or (known.phone if known else ""), hours, answers, known)
         if known is None:
             self._require_edit_permission(place)
@@ -152,7 +155,7 @@ class UnitsImport:
 
     def _is_row_number_unit_code(self, key: str, name: str, phone: str, place: Place) -> bool:
         """Return whether a row number is really this unit's code; if not, the unit is matched by place and name."""
-        holder, wanted = self._by_key.get(key), name_key(name, LONGEST_NAME)
+        holder, wanted = self._by_key.get(key), build_name_key(name, LONGEST_NAME)
         if (place.path, wanted) in self._by_name or self._another_list:
             return False
         if holder is None:
@@ -164,8 +167,8 @@ class UnitsImport:
         said = _("代号 %(key)s 是%(name)s的。改了名，请到“单位”里改；是另一家，请把代号空着。")
         raise Wrong("key", said % {"key": key, "name": holder.title})
 
-    def _find_existing_unit(self, key: str, name: str, kind: Kind, place: Place) -> Group | None:
-        known = self._by_key.get(key) if key else self._by_name.get((place.path, name_key(name, LONGEST_NAME)))
+    def _find_existing_unit(self, key: str, name: str, kind: GroupKind, place: Place) -> Group | None:
+        known = self._by_key.get(key) if key else self._by_name.get((place.path, build_name_key(name, LONGEST_NAME)))
         if known is not None and (known.kind != kind or known.place_path != place.path):
             where = {"where": known.place_path, "name": known.title}
             raise Wrong("key", _("这个代号已经是%(where)s的%(name)s。") % where)
@@ -178,10 +181,10 @@ class UnitsImport:
                 Group, [group.pk for group in (*self._ending, *(row.known for row in self._rows)) if group]
             )
             for group in self._ending:
-                end_group(group=group, by=self._by, now=self._now)
+                dissolve_group(group=group, by=self._by, now=self._now)
             for row in self._rows:
                 if row.known is not None:
-                    edit_group(
+                    update_group(
                         group=row.known,
                         name=row.name,
                         name_en=row.name_en,
@@ -192,7 +195,7 @@ class UnitsImport:
                         now=self._now,
                     )
                 else:
-                    made = found_group(
+                    made = create_group(
                         key=row.key,
                         kind=row.kind,
                         name=row.name,
@@ -204,26 +207,28 @@ class UnitsImport:
                         by=self._by,
                         now=self._now,
                     )
-                    journal.track_created([end_group(group=made, by=self._by, now=self._now) if row.ended else made])
+                    journal.track_created(
+                        [dissolve_group(group=made, by=self._by, now=self._now) if row.ended else made]
+                    )
 
 
-def _kind(text: str) -> Kind | None:
-    kind = _KINDS.get(name_key(text))
+def _kind(text: str) -> GroupKind | None:
+    kind = _KINDS.get(build_name_key(text))
     if kind is None:
-        labels = _("、").join(str(one.label) for one in Kind)
+        labels = _("、").join(str(one.label) for one in GroupKind)
         raise Wrong("kind", _("类别只能写：%(kinds)s。") % {"kinds": labels})
     return kind
 
 
 def _key(text: str) -> str:
-    kept = tidy(text)
+    kept = collapse_whitespace(text)
     if len(kept) > LONGEST_KEY:
         raise Wrong("key", _("代号最多 %(most)s 个字。") % {"most": LONGEST_KEY})
     return kept
 
 
 def _answers(text: str) -> bool | None:
-    said = name_key(text)
+    said = build_name_key(text)
     if said and said not in _YES | _NO:
         raise Wrong("answers", _("承接事项请写“是”或“否”。"))
     return said in _YES if said else None

@@ -13,11 +13,11 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core.access.capabilities import ROLES
-from mulin.core.csv_export import as_csv
-from mulin.core.exports import NOBODY, as_download
-from mulin.core.pages import Request, opens, page
-from mulin.core.practices.state import get_switches
-from mulin.core.submit import status
+from mulin.core.csv_export import build_csv
+from mulin.core.exports import NOBODY, mark_as_download
+from mulin.core.pages import Request, declare_page_access, may_open_url
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.submit import get_form_status_code
 from mulin.project.imports import hints, returned, staging
 from mulin.project.imports.forms import UploadForm
 from mulin.project.imports.lists import KINDS, Kind, located
@@ -50,13 +50,13 @@ def _upload(request: Request, kind: Kind) -> HttpResponse:
         "kinds": [
             other
             for other in KINDS.values()
-            if opens(reverse(f"imports:{other.code}"), viewer)
-            and get_switches().is_enabled_for(f"imports:{other.code}", viewer)
+            if may_open_url(reverse(f"imports:{other.code}"), viewer)
+            and get_feature_switches().is_enabled_for(f"imports:{other.code}", viewer)
         ],
         "columns": hints.columns(kind),
         "roles": [] if may else [str(role.name) for role in ROLES.values() if kind.verb in role.verbs],
     }
-    return render(request, "imports/upload.html", context, status=status(request))
+    return render(request, "imports/upload.html", context, status=get_form_status_code(request))
 
 
 def _keep(request: Request, kind: Kind, data: bytes, name: str | None) -> HttpResponse:
@@ -64,90 +64,90 @@ def _keep(request: Request, kind: Kind, data: bytes, name: str | None) -> HttpRe
     return redirect("imports:staged", staging.keep(data, kind=kind.code, owner=owner, name=name or "", now=now).uuid)
 
 
-@page(verb="places.edit", post=True)
+@declare_page_access(verb="places.edit", post=True)
 def places(request: Request) -> HttpResponse:
     """Upload a list of places to import."""
     return _upload(request, KINDS["places"])
 
 
-@page(verb="people.edit", or_verb=STEWARD, post=True)
+@declare_page_access(verb="people.edit", or_verb=STEWARD, post=True)
 def people(request: Request) -> HttpResponse:
     """Upload a list of residents to import."""
     return _upload(request, KINDS["people"])
 
 
-@page(verb="places.edit", post=True)
+@declare_page_access(verb="places.edit", post=True)
 def units(request: Request) -> HttpResponse:
     """Upload a list of units to import."""
     return _upload(request, KINDS["units"])
 
 
-@page(verb=STEWARD, post=True)
+@declare_page_access(verb=STEWARD, post=True)
 def logins(request: Request) -> HttpResponse:
     """Upload a list of accounts to create."""
     return _upload(request, KINDS["logins"])
 
 
-@page(verb="care.work", post=True)
+@declare_page_access(verb="care.work", post=True)
 def helpers(request: Request) -> HttpResponse:
     """Upload the member list of a volunteer team or party branch, to enrol as helpers."""
     return _upload(request, KINDS["helpers"])
 
 
-@page(verb="care.work", post=True)
+@declare_page_access(verb="care.work", post=True)
 def homes(request: Request) -> HttpResponse:
     """Upload the signed forms of residents who need a helper."""
     return _upload(request, KINDS["homes"])
 
 
-@page(verb="map.edit", or_verb=STEWARD, post=True)
+@declare_page_access(verb="map.edit", or_verb=STEWARD, post=True)
 def facilities(request: Request) -> HttpResponse:
     """Upload a list of neighbourhood facilities to import."""
     return _upload(request, KINDS["facilities"])
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def voices(request: Request) -> HttpResponse:
     """Upload residents' reports that were received elsewhere, such as by a hotline."""
     return _upload(request, KINDS["voices"])
 
 
-@page(verb="collective.keep", post=True)
+@declare_page_access(verb="collective.keep", post=True)
 def collective(request: Request, code: str) -> HttpResponse:
     """Upload a collective's assets, earlier contracts or members."""
     return _upload(request, KINDS[code])
 
 
-@page(verb="things.lend", post=True)
+@declare_page_access(verb="things.lend", post=True)
 def books(request: Request) -> HttpResponse:
     """Upload the book list of a reading room."""
     return _upload(request, KINDS["books"])
 
 
 def _template(kind: Kind) -> HttpResponse:
-    response = HttpResponse(as_csv([hints.heads(kind)]), content_type="text/csv; charset=utf-8")
-    return as_download(response, f"{kind.code}.csv", discloses=NOBODY)
+    response = HttpResponse(build_csv([hints.heads(kind)]), content_type="text/csv; charset=utf-8")
+    return mark_as_download(response, f"{kind.code}.csv", discloses=NOBODY)
 
 
-@page(verb="people.edit", or_verb=STEWARD)
+@declare_page_access(verb="people.edit", or_verb=STEWARD)
 def people_form(request: Request) -> HttpResponse:  # noqa: ARG001
     """Download the blank import template for residents."""
     return _template(KINDS["people"])
 
 
-@page(verb="map.edit", or_verb=STEWARD)
+@declare_page_access(verb="map.edit", or_verb=STEWARD)
 def facilities_form(request: Request) -> HttpResponse:  # noqa: ARG001
     """Download the blank import template for facilities."""
     return _template(KINDS["facilities"])
 
 
-@page(verb="things.lend")
+@declare_page_access(verb="things.lend")
 def books_form(request: Request) -> HttpResponse:  # noqa: ARG001
     """Download the blank import template for books."""
     return _template(KINDS["books"])
 
 
-@page(verb="care.work")
+@declare_page_access(verb="care.work")
 def care_form(request: Request, kind: str) -> HttpResponse:  # noqa: ARG001
     """Download the blank import template for helpers or for care needs."""
     if kind not in {"helpers", "homes"}:
@@ -155,13 +155,13 @@ def care_form(request: Request, kind: str) -> HttpResponse:  # noqa: ARG001
     return _template(KINDS[kind])
 
 
-@page(verb="voice.record")
+@declare_page_access(verb="voice.record")
 def voices_form(request: Request) -> HttpResponse:  # noqa: ARG001
     """Download the blank import template for residents' reports."""
     return _template(KINDS["voices"])
 
 
-@page(verb="places.edit", or_verb="collective.keep")
+@declare_page_access(verb="places.edit", or_verb="collective.keep")
 def form(request: Request, kind: str) -> HttpResponse:  # noqa: ARG001
     """Download the blank import template for places, units, accounts or a collective's lists."""
     if kind not in {"places", "units", "logins", "assets", "contracts", "stakes"}:
@@ -184,7 +184,7 @@ def _asked(kind: Kind, problems: Sequence[Problem]) -> list[str]:
     return [label for label in labels if any(f"“{label}”" in one.what for one in problems)]
 
 
-@page(signed_in=True)
+@declare_page_access(signed_in=True)
 def left_out(request: Request, uuid: UUID) -> HttpResponse:
     """Download an import's rejected rows with their reasons, to be corrected and uploaded again."""
     upload, kind = mine(request, uuid)
@@ -195,10 +195,10 @@ def left_out(request: Request, uuid: UUID) -> HttpResponse:
     )
     response = HttpResponse(file.data, content_type=file.kind)
     # These are rows of her own upload that were not stored: Mulin holds nothing on the people in them.
-    return as_download(response, f"left-out.{file.ending}", discloses=NOBODY)
+    return mark_as_download(response, f"left-out.{file.ending}", discloses=NOBODY)
 
 
-@page(signed_in=True, get=False, post=True)
+@declare_page_access(signed_in=True, get=False, post=True)
 def drop(request: Request, uuid: UUID) -> HttpResponse:
     """Delete an uploaded list without importing it."""
     upload, kind = mine(request, uuid)

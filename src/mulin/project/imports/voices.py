@@ -20,9 +20,9 @@ from mulin.apps.voice.queries.categories import filed_under
 from mulin.core import typed
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key
-from mulin.core.places.queries import community_path, without_door
-from mulin.core.records.writing import writing
+from mulin.core.places.normal import build_name_key
+from mulin.core.places.queries import coarsen_to_building, get_community_path
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 from mulin.core.typed.phones import refuse_identity_number
 from mulin.project.imports.heard_before import Earlier, Message, Outcome, in_register, letters, numbered, ticket
@@ -39,7 +39,7 @@ from mulin.project.spreadsheet.fields import VOICES, Mapped
 ALIKE = ("words", "title", "user", "phone", "community", "where", "door")
 _SECONDS = re.compile(r"(?<=\d:\d\d):\d\d(?:\.\d+)?")
 _SCIENTIFIC = re.compile(r"\d(?:\.\d+)?[Ee]\+?\d+")
-_HALF_DAY = re.compile(rf"(?<!\s)\s*(?:{typed.HALF})(?<![ap]m)$")
+_HALF_DAY = re.compile(rf"(?<!\s)\s*(?:{typed.DAY_PART_PATTERN})(?<![ap]m)$")
 _AFTER_NOON = re.compile(r"(?<![\d:])(?:1[3-9]|2[0-3]|0):\d\d")  # as only a 24-hour clock writes it
 _SECRECY = re.compile(r".{0,4}?(?:是否)?(?:要求|需要)?(?:保密|匿名)(?:要求|标[志记识]|工单)?")
 _NO_SECRET = frozenset({"不保密", "非保密", "无需保密", "不需要", "公开", "实名", "不匿名", *NO, *NOTHING})
@@ -60,12 +60,14 @@ def moment(day: str, time: str, *, twenty_four: bool = False) -> datetime | None
         written = day or time
         return _dated(_HALF_DAY.sub("", written) or written, twenty_four=twenty_four) if written else None
     if not _is_clock(time):
-        return typed.moment(time, twenty_four=twenty_four)
-    return datetime.combine(typed.day(day), typed.clock(time, twenty_four=twenty_four), tzinfo=typed.ZONE)
+        return typed.parse_typed_datetime(time, twenty_four=twenty_four)
+    return datetime.combine(
+        typed.parse_typed_date(day), typed.parse_time_of_day(time, twenty_four=twenty_four), tzinfo=typed.ZONE
+    )
 
 
 def _is_clock(text: str) -> bool:
-    return len(text) <= typed.LONGEST and typed.parse_clock(typed.plain_value(text)) is not None
+    return len(text) <= typed.LONGEST and typed.match_time_of_day(typed.normalize_for_parsing(text)) is not None
 
 
 def _has_24_hour_clock(sheet: Sheet, mapped: Mapped) -> bool:
@@ -82,7 +84,7 @@ def _date_column(day: str, time: str) -> str:
 def _dated(text: str, *, twenty_four: bool) -> datetime:
     if _is_clock(text):
         raise Refusal(_("“%(text)s”没有写是哪一天，请像 2026-11-03 这样写。") % {"text": text})
-    return typed.moment(text, twenty_four=twenty_four)
+    return typed.parse_typed_datetime(text, twenty_four=twenty_four)
 
 
 def _said(text: str) -> str:
@@ -97,7 +99,7 @@ def ask_about_secrecy(draft: Draft) -> None:
         if not _SECRECY.fullmatch(head_key(head)):
             continue
         texts = ((line.number, line.cells[column].text) for line in draft.sheet.lines)
-        lines = [number for number, text in texts if text and name_key(text) not in _NO_SECRET]
+        lines = [number for number, text in texts if text and build_name_key(text) not in _NO_SECRET]
         if not lines:
             continue
         draft.mark_columns_read(column)
@@ -262,11 +264,11 @@ class VoicesImport:
 
     def write(self, journal: Journal) -> None:
         """Record the validated messages as voices."""
-        with writing(by=self._by, now=self._now):
+        with write_to_register(by=self._by, now=self._now):
             journal.track_created([self._record_voice(one) for one in self._rows])
 
     def _record_voice(self, one: Message) -> Voice:
-        known = one.place if one.place.path != community_path(one.place.path) else None
+        known = one.place if one.place.path != get_community_path(one.place.path) else None
         spotted = Where(one.where, known, for_unit=True)  # a hotline asks it for whoever goes there
         speaker = Speaker(name=one.name, phone=one.phone, home=one.home if one.spotted or not known else "")
         voice = intake.record(
@@ -275,7 +277,7 @@ class VoicesImport:
             # A confidential caller's name and phone number are removed from the text as well.
             words=one.nameless_words if one.confidential else one.words,
             channel=Channel.IMPORT,
-            place=without_door(one.place) if one.spotted else one.place,
+            place=coarsen_to_building(one.place) if one.spotted else one.place,
             speaker=intake.ANONYMOUS if one.secret else speaker,
             heard_at=one.heard,
             where=spotted if one.spotted else NOWHERE,

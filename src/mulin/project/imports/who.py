@@ -16,13 +16,13 @@ from mulin.core import typed
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people import phone as phones
 from mulin.core.people.actions.registering import LONGEST_NAME, clean_birth_year
-from mulin.core.people.matching import Listed, Said
+from mulin.core.people.matching import ImportedListIndex, PersonInRow
 from mulin.core.places import address
-from mulin.core.places.actions import clean_name
+from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key, tidy
-from mulin.core.places.queries import COMMUNITIES, community_path
-from mulin.core.typed.identity_numbers import normalise
+from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.places.queries import COMMUNITIES, get_community_path
+from mulin.core.typed.identity_numbers import normalise_identity_number
 from mulin.project.imports.atlas import Atlas, Home
 from mulin.project.imports.particulars import NUMBER
 from mulin.project.imports.plan import Row, Wrong
@@ -61,11 +61,13 @@ class Someone:
     same: bool | None = None
 
     @property
-    def said(self) -> Said:
+    def said(self) -> PersonInRow:
         """Return the person's details in the normalised form used for matching."""
         path = self.home.path
-        number = f"{community_path(path)}#{self.number}" if self.number else ""
-        return Said(name_key(self.name), path, self.birth_year, phones.digits(self.phone), number, self.same)
+        number = f"{get_community_path(path)}#{self.number}" if self.number else ""
+        return PersonInRow(
+            build_name_key(self.name), path, self.birth_year, phones.extract_phone_digits(self.phone), number, self.same
+        )
 
 
 class Reader:
@@ -79,7 +81,7 @@ class Reader:
         self._by_floor = False  # it has floors in a column of their own
         self.numbered: dict[str, dict[str, str]] = defaultdict(dict)  # the list's names, by community and number
 
-    def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> Listed:
+    def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> ImportedListIndex:
         """Collect everybody in the whole list, with doors and phone numbers for names that occur more than once."""
         where = {"": self._community.path if self._community else ""}
         names = []
@@ -93,15 +95,17 @@ class Reader:
             if said not in where:
                 place = self.atlas.find_place_by_name(said, tuple(COMMUNITIES))
                 where[said] = place.path if place else said
-            name = name_key(sheet.texts.get(line.number, {}).get("name", line.cells[mapped["name"]].text))
+            name = build_name_key(sheet.texts.get(line.number, {}).get("name", line.cells[mapped["name"]].text))
             names.append(f"{where[said]}{name}")
             if "source_key" in mapped:
-                self.numbered[where[said]][tidy(line.cells[mapped["source_key"]].text).removesuffix(".0")] = name
+                self.numbered[where[said]][
+                    collapse_whitespace(line.cells[mapped["source_key"]].text).removesuffix(".0")
+                ] = name
         if self.atlas.has_doors_without_entrance:
             self._note_entrances(sheet, mapped)
         telling = [mapped[code] for code in ("door", "building", "birth_year", "id_card") if code in mapped]
         bare = not any(line.cells[index].text for line in sheet.lines for index in telling)
-        listed, often = Listed(names, bare=bare), Counter(names)
+        listed, often = ImportedListIndex(names, bare=bare), Counter(names)
         for name, line in zip(names, sheet.lines, strict=True):
             if often[name] > 1:
                 cells = {
@@ -120,13 +124,13 @@ class Reader:
             row = Row({one.code: one.normalize_cell(cell).text for one, cell in zip(fields, cells, strict=True)})
             with suppress(Wrong):  # reported when its row is read
                 door = join_door(row)
-                if (written := address.parse(door)) and written.unit:
+                if (written := address.parse_address(door)) and written.unit:
                     self.atlas.note_entrance(self._get_row_community(row), door)
 
     def parse_person(self, row: Row) -> Someone | None:
         """Parse the person that a row names; on errors, record them in the row and return None."""
         name = row.parse_field("name", "", _name, row.text("name"))
-        phone = row.parse_field("phone", "", phones.listed, row.text("phone"))
+        phone = row.parse_field("phone", "", phones.parse_imported_phone, row.text("phone"))
         year = row.parse_field("birth_year", None, _year, row.text("birth_year"), self._now)
         year = row.parse_field("id_card", None, _year_of_card, row.text("id_card") or row.text(NUMBER), year, self._now)
         number = row.parse_field("source_key", "", _number, row.text("source_key"))
@@ -190,24 +194,24 @@ def _name(text: str) -> str:
         raise Wrong("name", _("名字里有几个字是星号，认不出是谁。请照原件补上。"))
     if _MOBILE.search(text):
         raise Wrong("name", _("电话写在姓名这一格里了。请移到电话那一列。"))
-    return clean_name(text, LONGEST_NAME)
+    return clean_place_name(text, LONGEST_NAME)
 
 
 @lru_cache(maxsize=256)  # a roll has about a hundred different ones
 def _year(text: str, now: datetime) -> int | None:
     if not text:
         return None
-    if _MOBILE.fullmatch(phones.digits(text)):
+    if _MOBILE.fullmatch(phones.extract_phone_digits(text)):
         raise Wrong("birth_year", _("“%(text)s”像是电话，不是出生年份。请看看是不是写错了列。") % {"text": text[:20]})
     if re.match(r"1905[-/]", text):  # day 1944 of a spreadsheet's calendar is 27 April 1905
         said = _("表格软件把它变成了日期（%(date)s）。请把这一列设成“文本”格式，重新填。")
         raise Wrong("birth_year", said % {"date": text})
-    return clean_birth_year(typed.year(text), now)
+    return clean_birth_year(typed.parse_birth_year(text), now)
 
 
 def _year_of_card(text: str, year: int | None, now: datetime) -> int | None:
     """Return the birth year in an identity number, refusing a row that states a different year."""
-    found = _CARD.fullmatch(normalise(text)) if text else None
+    found = _CARD.fullmatch(normalise_identity_number(text)) if text else None
     if found is None:  # empty, or partly hidden by stars
         return year
     born = clean_birth_year(int(found[1] or f"19{found[2]}"), now)
@@ -217,7 +221,7 @@ def _year_of_card(text: str, year: int | None, now: datetime) -> int | None:
 
 
 def _number(text: str) -> str:
-    kept = tidy(text)
+    kept = collapse_whitespace(text)
     if len(kept) > 80:
         raise Wrong("source_key", _("编号最多 80 个字。"))
     return kept
@@ -226,9 +230,9 @@ def _number(text: str) -> str:
 def _same(text: str) -> bool | None:
     if not text:
         return None
-    if name_key(text) not in _YES | _NO:
+    if build_name_key(text) not in _YES | _NO:
         raise Wrong("same", _("这里只写“是”或“不是”。"))
-    return name_key(text) in _YES
+    return build_name_key(text) in _YES
 
 
 def join_door(row: Row) -> str:
@@ -242,8 +246,12 @@ def join_door(row: Row) -> str:
             "door",
             _("Excel 把这个门牌变成了日期（也许是 %(guess)s）。请把这一列设成“文本”，重新填好。") % {"guess": guess},
         )
-    written = address.parse(door) if row.text("building") else None
-    if written and written.door and written.building == address.number(re.sub(r"\D", "", row.text("building")) or "0"):
+    written = address.parse_address(door) if row.text("building") else None
+    if (
+        written
+        and written.door
+        and written.building == address.normalize_address_number(re.sub(r"\D", "", row.text("building")) or "0")
+    ):
         above = above[:1] if row.text("compound") else []  # the door names its building already
     text = ""
     for part in (*above, door):

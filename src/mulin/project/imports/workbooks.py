@@ -13,8 +13,8 @@ from typing import NamedTuple
 
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key
-from mulin.core.places.queries import communities
+from mulin.core.places.normal import build_name_key
+from mulin.core.places.queries import list_communities
 from mulin.project.imports import history, staging
 from mulin.project.imports.personal_data import staged_lists
 
@@ -31,13 +31,13 @@ class Offer(NamedTuple):
 
 def find_community(sheet: str, known: Sequence[Place] | None = None) -> Place | None:
     """Return the single community that a sheet is named after, as in 荷塘村, 荷塘, 2.荷塘村（312人） or its code."""
-    key, places = name_key(sheet), list(communities()) if known is None else known
+    key, places = build_name_key(sheet), list(list_communities()) if known is None else known
     bare = key.strip("0123456789、-_")
     found = [place for place in places if place.name_key in key]
     found = [place for place in found if not any(place.name_key in one.name_key for one in found if one != place)]
     for place in () if found else places:
         short = place.name_key.removesuffix("社区").removesuffix("村")
-        if key == name_key(place.code) or (
+        if key == build_name_key(place.code) or (
             len(short) >= SHORTEST and bare.removesuffix("社区").removesuffix("村") == short
         ):
             found.append(place)
@@ -46,7 +46,7 @@ def find_community(sheet: str, known: Sequence[Place] | None = None) -> Place | 
 
 def offer_sheets(names: Sequence[str], *, by: Viewer, verb: str) -> list[Offer]:
     """List a workbook's sheets, each with its community and whether the user may import there."""
-    known = list(communities())
+    known = list(list_communities())
     places = (find_community(name, known) for name in names)
     return [Offer(name, one, one is None or by.can(verb, one.path)) for name, one in zip(names, places, strict=True)]
 

@@ -114,8 +114,8 @@ def _check_database(args: argparse.Namespace, *, had_key: bool) -> tuple[str, st
     from django.conf import settings  # noqa: PLC0415
     from django.db import connection  # noqa: PLC0415
 
-    from mulin.core.places.actions import clean_code, clean_name  # noqa: PLC0415
-    from mulin.core.places.codes import suggest_code  # noqa: PLC0415
+    from mulin.core.places.actions import clean_place_code, clean_place_name  # noqa: PLC0415
+    from mulin.core.places.codes import suggest_place_code  # noqa: PLC0415
     from mulin.core.places.models import Kind, Place  # noqa: PLC0415
     from mulin.project.backup import unfinished  # noqa: PLC0415
     from mulin.project.serving import obstacles  # noqa: PLC0415
@@ -126,13 +126,13 @@ def _check_database(args: argparse.Namespace, *, had_key: bool) -> tuple[str, st
     if "places_place" in connection.introspection.table_names() and (known := streets.first()):
         if why := obstacles.obstacle() or ("" if had_key else NO_KEY):
             raise NotReady(why)
-        if args.street and clean_name(args.street) != known[0]:
+        if args.street and clean_place_name(args.street) != known[0]:
             raise NotReady(f"这里已经是{known[0]}，什么也没有改。 Another sub-district lives here.")
         return known
     if why := obstacles.newer() or ("" if args.street.strip() else NO_NAME):
         raise NotReady(why)
-    name = clean_name(args.street)
-    return name, clean_code(Kind.STREET, args.code or suggest_code(name.removesuffix("办事处")))
+    name = clean_place_name(args.street)
+    return name, clean_place_code(Kind.STREET, args.code or suggest_place_code(name.removesuffix("办事处")))
 
 
 def _make_tables() -> None:
@@ -156,11 +156,11 @@ def _finish(args: argparse.Namespace, path: Path, name: str, code: str) -> None:
     from django.urls import reverse  # noqa: PLC0415
     from django.utils import timezone  # noqa: PLC0415
 
-    from mulin.core.access.actions.first_steward import make_first_link  # noqa: PLC0415
+    from mulin.core.access.actions.first_steward import create_first_admin_link  # noqa: PLC0415
 
     with transaction.atomic():
         street = steward.ensure_street(name, code, timezone.now())
-        token = make_first_link(now=timezone.now())
+        token = create_first_admin_link(now=timezone.now())
     origin = settings.MULIN_ORIGIN
     said = [f"{street.name}（{street.code}）", f"数据 data      {settings.HOME}", f"设置 settings  {path}"]
     said.append("设置里有密钥，请另抄一份收好。 It holds the key: keep a copy elsewhere.")

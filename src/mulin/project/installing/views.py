@@ -13,10 +13,10 @@ from django.views.decorators.cache import never_cache
 from django.views.decorators.debug import sensitive_post_parameters
 
 from mulin.core.access import actions, pending, tokens
-from mulin.core.access.actions.first_steward import PURPOSE, is_first_link_open, use_first_link
+from mulin.core.access.actions.first_steward import PURPOSE, create_first_admin_login, is_first_admin_link_valid
 from mulin.core.access.forms import NewPasswordForm
-from mulin.core.pages import Request, page
-from mulin.core.submit import status, submit
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.submit import get_form_status_code, refusal_as_form_error
 from mulin.project.checklist.progress import begin_setup
 
 SLOT = "access.first"
@@ -30,25 +30,25 @@ class FirstStewardForm(NewPasswordForm):
     field_order = ["name", "username", "password", "again"]
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 @sensitive_post_parameters("password", "again")
 @never_cache
 def open_first_login(request: Request) -> HttpResponse:
     """Create the first administrator's account; only a POST uses up the link, so link previews are harmless."""
     if "t" in request.GET:
-        request.session[SLOT] = tokens.macs(PURPOSE, request.GET["t"])
+        request.session[SLOT] = tokens.compute_macs_for_all_keys(PURPOSE, request.GET["t"])
         # The redirect takes the token out of the address bar; the session keeps only its MACs.
         return redirect("first-steward")
     macs, now = request.session.get(SLOT, []), timezone.now()
-    form = FirstStewardForm(request.POST or None) if macs and is_first_link_open(macs, now=now) else None
+    form = FirstStewardForm(request.POST or None) if macs and is_first_admin_link_valid(macs, now=now) else None
     if form is not None and form.is_valid():
         data = form.cleaned_data
-        with submit(form), transaction.atomic():
-            login = use_first_link(
+        with refusal_as_form_error(form), transaction.atomic():
+            login = create_first_admin_login(
                 macs, name=data["name"], username=data["username"], password=data["password"], now=now
             )
             begin_setup(now=now)
-            actions.begin_second_factor(login)
-            pending.begin(request, login, onward=reverse("checklist:steps"), now=now)
+            actions.start_second_factor_setup(login)
+            pending.start_pending_sign_in(request, login, onward=reverse("checklist:steps"), now=now)
             return redirect("access:second")
-    return render(request, "project/first_steward.html", {"form": form}, status=status(request))
+    return render(request, "project/first_steward.html", {"form": form}, status=get_form_status_code(request))

@@ -33,7 +33,7 @@ def run(args: argparse.Namespace) -> int:
     prepare()
     if args.to in {"store", "home"}:
         return _move_files(into_store=args.to == "store")
-    where = "MULIN_HOME/files" if storage.is_local() else storage.get_backend().describe()
+    where = "MULIN_HOME/files" if storage.is_storage_local() else storage.get_storage_backend().describe()
     try:
         rows, url = move(args.to, args.schema, progress=_bar)
     except (NotMoved, schemas.BadSchema) as no:

@@ -130,11 +130,11 @@ def fill(model: type[models.Model], rows: Iterator[tuple[Any, ...]], using: str,
 def empty(using: str) -> None:
     """Delete the rows that migrations created in the target, since the source supplies them too."""
     connection = connections[using]
-    appendonly.remove(using)
+    appendonly.remove_append_only_triggers(using)
     with connection.cursor() as cursor:
         for model in reversed(carried()):
             cursor.execute(f"DELETE FROM {connection.ops.quote_name(model._meta.db_table)}")  # noqa: S608, SLF001
-    appendonly.install(using)
+    appendonly.install_append_only_triggers(using)
 
 
 def copy(source: str, target: str, progress: Progress) -> list[Table]:

@@ -24,9 +24,9 @@ def move_files(*, into_store: bool, progress: Progress) -> tuple[int, str, str]:
     NotMoved
         No store is set, it is another street's, or the server is running.
     """
-    if storage.is_local():
+    if storage.is_storage_local():
         raise NotMoved("还没有设对象存储，请先设好 MULIN_S3_*。 No object store is set: give the MULIN_S3_* settings.")
-    store, home = storage.get_backend(), DurableFileSystemStorage()
+    store, home = storage.get_storage_backend(), DurableFileSystemStorage()
     source, target = (home, store) if into_store else (store, home)
     if presence.is_of_another_street():
         raise NotMoved(presence.OTHER_STREET.format(where=store.describe()))

@@ -72,7 +72,7 @@ def _fill(entry: dict[str, Any], progress: Progress) -> list[copying.Table]:
             with transaction.atomic(using=TARGET):
                 copying.empty(TARGET)
                 tables = copying.copy("default", TARGET, report_progress)
-                search.rebuild(using=TARGET, progress=report_progress)
+                search.rebuild_search_index(using=TARGET, progress=report_progress)
         except (DatabaseError, ValueError) as error:  # a NUL, a number or a text the target has no room for
             raise NotMoved(f"表 {at} 有一行目标库收不下。 A row of {at} does not fit: {error}") from error
         wrong = list(copying.differences(tables, TARGET))
@@ -159,12 +159,12 @@ class SqlitePlace:
         from mulin.project.settings import database  # noqa: PLC0415 - its own moment
 
         tables = _fill({**database(""), "NAME": self.work / self.path.name}, progress)
-        vacuum.gather(self.work / self.path.name)
+        vacuum.checkpoint_wal_file(self.work / self.path.name)
         return tables
 
     def finish(self) -> None:
         """Move the database file from the working folder to its final path."""
-        vacuum.gather(self.work / self.path.name)
+        vacuum.checkpoint_wal_file(self.work / self.path.name)
         (self.work / self.path.name).replace(self.path)
         self.forget()
 

@@ -51,19 +51,19 @@ def _get_street() -> bytes:
 
 def is_of_another_street() -> bool:
     """Return whether another installation has claimed this object store location."""
-    return not storage.is_local() and storage.read(OWNER) not in {None, _get_street()}
+    return not storage.is_storage_local() and storage.read_file(OWNER) not in {None, _get_street()}
 
 
 def claim_store() -> None:
     """Mark the object store location as this installation's, unless it is already claimed."""
-    if not storage.is_local() and storage.read(OWNER) is None and (street := _get_street()):
-        storage.save(OWNER, street)
+    if not storage.is_storage_local() and storage.read_file(OWNER) is None and (street := _get_street()):
+        storage.save_file(OWNER, street)
 
 
 def check_storage() -> str:
     """Return a message if the storage cannot hold this database's files, else ""."""
-    backend = storage.get_backend()
-    if backend.is_local and not servers.may_be_several():
+    backend = storage.get_storage_backend()
+    if backend.is_local and not servers.supports_multiple_servers():
         return ""
     newest = list(Attachment.objects.order_by("-pk").values_list("path", flat=True)[:SAMPLE])
     if backend.is_local:
@@ -79,7 +79,7 @@ def check_storage() -> str:
 
 
 def _compute_token(name: str) -> int:
-    created = storage.get_backend().get_created_time(name)
+    created = storage.get_storage_backend().get_created_time(name)
     return servers.FIRST_TOKEN + zlib.crc32(f"{name} {created.timestamp()}".encode()) % 2**30
 
 
@@ -98,28 +98,28 @@ def _list_signs() -> dict[int, storage.StoredFile]:
 
 def find_conflict() -> str:
     """Return a message if this server's files or secret key differ from a running server's, else ""."""
-    tokens = servers.list_tokens() if servers.may_be_several() else set()
+    tokens = servers.list_server_tokens() if servers.supports_multiple_servers() else set()
     if not tokens:
         return ""
     signs = _list_signs()
-    for token in tokens & servers.list_tokens():  # asked again: one may have stopped meanwhile
+    for token in tokens & servers.list_server_tokens():  # asked again: one may have stopped meanwhile
         if token not in signs:
-            return OTHER_FILES.format(where=storage.get_backend().describe())
+            return OTHER_FILES.format(where=storage.get_storage_backend().describe())
         name = signs[token].name
         # The file holds only an HMAC of its own name, so secret keys are compared without being stored.
-        if (said := json.loads(storage.read(name) or b"{}")) and said["key"] != _sign(name):
+        if (said := json.loads(storage.read_file(name) or b"{}")) and said["key"] != _sign(name):
             return OTHER_KEY.format(server=said["server"])
     return ""
 
 
 def is_any_running() -> bool:
     """Return whether any server's worker is connected to this PostgreSQL database."""
-    return servers.may_be_several() and bool(servers.list_tokens())
+    return servers.supports_multiple_servers() and bool(servers.list_server_tokens())
 
 
 def is_running(server_id: str) -> bool:
     """Return whether a given server's worker is connected to the database."""
-    tokens = servers.list_tokens()
+    tokens = servers.list_server_tokens()
     return any(token in tokens and server_id in file.name for token, file in _list_signs().items())
 
 
@@ -133,7 +133,7 @@ class Presence:
 
     def join(self) -> str:
         """Announce this server, or return the conflict that prevents it; of two starting at once, one wins."""
-        with servers.taking_turns(servers.JOINING):
+        with servers.hold_cross_server_lock(servers.JOINING):
             conflict = find_conflict()
             if not conflict:
                 with suppress(OSError):  # a full disk must not keep the worker from its work
@@ -143,29 +143,31 @@ class Presence:
     def announce_worker(self) -> None:
         """Write the presence file and take the lock, again if a failover or a manual deletion removed them."""
         claim_store()
-        if not servers.may_be_several():
+        if not servers.supports_multiple_servers():
             return
-        if not storage.get_backend().exists(self.name):
-            storage.save(self.name, json.dumps({"server": servers.describe_server(), "key": _sign(self.name)}).encode())
+        if not storage.get_storage_backend().exists(self.name):
+            storage.save_file(
+                self.name, json.dumps({"server": servers.describe_server(), "key": _sign(self.name)}).encode()
+            )
         token = _compute_token(self.name)
         connection.ensure_connection()
         if self.held_by is connection.connection:
             if token == self.token:
                 return
-            servers.release_lock(self.token, shared=True)
-        servers.hold_lock(token)
+            servers.release_advisory_lock(self.token, shared=True)
+        servers.hold_server_token(token)
         self.token, self.held_by = token, connection.connection
 
     def renew_presence(self, now: datetime) -> str:
         """Renew the announcement, delete files left by stopped servers, and return any new conflict."""
         self.announce_worker()
-        if servers.may_be_several():
-            tokens = servers.list_tokens()
+        if servers.supports_multiple_servers():
+            tokens = servers.list_server_tokens()
             living = {file.name for token, file in _list_signs().items() if token in tokens}
             for file in storage.list_files(FOLDER):
                 passing = file.name != OWNER and not file.name.endswith(".json")
                 if passing and file.name not in living and now - file.modified > LEFT_BEHIND:
-                    storage.delete(file.name)
+                    storage.delete_file(file.name)
         if is_of_another_street():
-            return OTHER_STREET.format(where=storage.get_backend().describe())
+            return OTHER_STREET.format(where=storage.get_storage_backend().describe())
         return find_conflict()

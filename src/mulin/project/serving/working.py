@@ -12,7 +12,7 @@ from django.db import connections
 from django.utils import timezone
 
 from mulin.core import servers, shared_cache
-from mulin.core.jobs.running import run_one
+from mulin.core.jobs.running import run_next_job
 from mulin.core.jobs.work import Stopped
 from mulin.core.records import vacuum
 from mulin.core.storage import StorageUnavailable
@@ -47,8 +47,8 @@ def work(stop: threading.Event, presence: Presence | None = None) -> None:
                 _meet_others(presence, clock)
             _alert(alerts, clock)
         try:
-            shared_cache.catch_up()
-            rest = IDLE if run_one(timezone.now, stop.is_set) is None else 0
+            shared_cache.apply_pending_invalidations()
+            rest = IDLE if run_next_job(timezone.now, stop.is_set) is None else 0
         except Stopped:
             break
         except Exception:
@@ -66,7 +66,7 @@ def _meet_others(presence: Presence, clock: ClockWatch) -> None:
         now = timezone.now()
         if conflict := presence.renew_presence(now):
             log.error("%s", conflict)
-        if servers.may_be_several():
+        if servers.supports_multiple_servers():
             server_reports.publish_server_report(now, worked_at=now.isoformat(), conflict=bool(conflict))
             status.publish_backup_status(now)
             if not clock.jumped:
@@ -98,7 +98,7 @@ def _tick(clock: ClockWatch) -> None:
             tick(now)
         else:
             log.error("the clock jumped ahead, so deadlines wait: set it right, or restart Mulin if it is right")
-        vacuum.clean_file()
+        vacuum.checkpoint_database_wal()
     except Stopped:
         log.info("stopped while the minute's work was done")
     except Exception:

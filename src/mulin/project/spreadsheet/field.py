@@ -11,7 +11,7 @@ from django.conf import settings
 from django.utils import translation
 from django.utils.translation import gettext
 
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 from mulin.project.spreadsheet.table import Cell
 from mulin.project.spreadsheet.whose import ASIDE
 
@@ -96,4 +96,4 @@ def head_key(head: str) -> str:
     '手机号'
     """
     words = _UNIT_BEHIND.sub("", " ".join(ASIDE.sub("", without_hint(head)).split()))
-    return name_key(_SIGNS.sub("", _DECORATION.sub("", words)) or head)
+    return build_name_key(_SIGNS.sub("", _DECORATION.sub("", words)) or head)

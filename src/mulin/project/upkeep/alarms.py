@@ -9,7 +9,7 @@ from datetime import datetime, timedelta
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.project.upkeep.facts import Facts
 
 Text = str | Promise
@@ -123,7 +123,7 @@ def _true(facts: Facts, now: datetime) -> Iterator[Alarm]:
         )
     if facts.verified and now - facts.verified.at > NIGHT + timedelta(days=1):
         yield Alarm(False, _("台账有两夜没有核对了。"), _("夜里机器要开着；也可以现在运行 mulin verify。"))
-    if facts.sealed_day and local_day(now) - facts.sealed_day > timedelta(days=1):
+    if facts.sealed_day and to_local_date(now) - facts.sealed_day > timedelta(days=1):
         yield Alarm(
             True,
             _("昨天的校验码没有封。"),

@@ -19,8 +19,8 @@ from django.utils.translation import gettext as _
 
 from mulin.core import servers, storage
 from mulin.core.notifications import ports, rules
-from mulin.core.notifications.models import Way
-from mulin.core.records.days import local_day
+from mulin.core.notifications.models import Channel
+from mulin.core.records.days import to_local_date
 from mulin.project import addresses, server_reports
 from mulin.project.upkeep.alarms import alarms
 from mulin.project.upkeep.facts import gather
@@ -30,9 +30,12 @@ EVERY = 10  # minutes; the first ones also give a machine that was off the time 
 log = logging.getLogger(__name__)
 
 
-def recipients() -> list[tuple[Way, str]]:
+def recipients() -> list[tuple[Channel, str]]:
     """List the (channel, address) pairs configured in MULIN_ALERT_TO."""
-    return [(Way.EMAIL if "@" in to else Way.SMS, to) for to in addresses.items(os.environ.get("MULIN_ALERT_TO", ""))]
+    return [
+        (Channel.EMAIL if "@" in to else Channel.SMS, to)
+        for to in addresses.items(os.environ.get("MULIN_ALERT_TO", ""))
+    ]
 
 
 def troubles(now: datetime) -> list[str]:
@@ -48,14 +51,16 @@ def troubles(now: datetime) -> list[str]:
 def _was_sent(key: str) -> bool:
     """Return whether another server has sent this alert; in doubt, return False so that it goes out twice."""
     with suppress(storage.StorageUnavailable, OSError):
-        return servers.may_be_several() and storage.read(f"{server_reports.FOLDER}{key}.alert") is not None
+        return (
+            servers.supports_multiple_servers() and storage.read_file(f"{server_reports.FOLDER}{key}.alert") is not None
+        )
     return False
 
 
 def _mark_sent(key: str) -> None:
     with suppress(storage.StorageUnavailable, OSError):
-        if servers.may_be_several():
-            storage.save(f"{server_reports.FOLDER}{key}.alert", b"sent")
+        if servers.supports_multiple_servers():
+            storage.save_file(f"{server_reports.FOLDER}{key}.alert", b"sent")
 
 
 class Alerts:
@@ -68,15 +73,15 @@ class Alerts:
     def send_due_alerts(self, now: datetime, *, clock_jumped: bool = False) -> None:
         """Send any due alerts; called each minute. None is sent at night, and a failed one is retried."""
         self.minutes += 1
-        if self.minutes % EVERY or not recipients() or rules.awake(now) != now:
+        if self.minutes % EVERY or not recipients() or rules.skip_quiet_hours(now) != now:
             return
         found = [_("机器的钟突然快了一天以上，请对准。")] if clock_jumped else troubles(now)
-        today, host = local_day(now), next(iter(settings.ALLOWED_HOSTS), "")
+        today, host = to_local_date(now), next(iter(settings.ALLOWED_HOSTS), "")
         for (way, to), trouble in product(recipients(), found):
-            port = ports.port(way)
+            port = ports.find_channel_backend(way)
             if port is None or self.sent.get((to, trouble)) == today:
                 continue
-            text = f"{host} {trouble}" if way == Way.EMAIL else trouble  # SMS providers refuse a host name
+            text = f"{host} {trouble}" if way == Channel.EMAIL else trouble  # SMS providers refuse a host name
             key = hashlib.sha256(f"{today} {to} {text}".encode()).hexdigest()[:32]
             try:
                 if not _was_sent(key):

@@ -19,7 +19,7 @@ from mulin.core import storage
 from mulin.core.jobs import queries as jobs
 from mulin.core.jobs.models import Job, State
 from mulin.core.records.models import Attachment, Chain, Entry
-from mulin.core.records.queries import latest_day
+from mulin.core.records.queries import find_latest_sealed_day
 from mulin.project import server_reports
 from mulin.project.backup import status
 from mulin.project.backup.refusals import Unusable
@@ -115,7 +115,7 @@ def _worker_seen() -> datetime | None:
 
 def _is_store_away() -> bool:
     try:
-        storage.get_size(server_reports.FOLDER + "owner")
+        storage.get_file_size(server_reports.FOLDER + "owner")
     except storage.StorageUnavailable:
         return True
     return False
@@ -127,8 +127,8 @@ def gather(now: datetime) -> Facts:
     disk = shutil.disk_usage(settings.HOME)
     latest = Subquery(Entry.objects.order_by("-seq").values("at")[:1])
     heads = list(Chain.objects.order_by("name").annotate(written=latest).values_list("name", "seq", "head", "written"))
-    day = latest_day()
-    overdue = jobs.overdue(now).values_list("due_at", flat=True).first()
+    day = find_latest_sealed_day()
+    overdue = jobs.list_overdue_jobs(now).values_list("due_at", flat=True).first()
     unreadable, plan = "", None
     try:
         plan = status.plan()

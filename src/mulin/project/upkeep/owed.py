@@ -24,12 +24,12 @@ def failed_nights() -> QuerySet[Job]:
 
 
 def _rows(viewer: Viewer, _now: datetime) -> QuerySet[Job]:
-    return gate.visible(failed_nights(), viewer, "read")
+    return gate.filter_visible(failed_nights(), viewer, "read")
 
 
 def register() -> None:
     owed.register(
-        owed.Kind(
+        owed.TaskType(
             name="upkeep.night",
             title=_("夜里的备份、演练或核对没有做成，请看原因"),
             verb=RUN,

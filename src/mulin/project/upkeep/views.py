@@ -14,8 +14,8 @@ from django.utils.translation import gettext as _
 
 from mulin.core.jobs import asking, kinds, queries
 from mulin.core.jobs.models import Job, State
-from mulin.core.pages import Request, page
-from mulin.core.submit import press
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.submit import refusal_as_message
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,
@@ -23,7 +23,7 @@ from mulin.core.workbench import (
     DateFilter,
     Link,
     Listing,
-    ListView,
+    ListTab,
     serve_list,
 )
 from mulin.project.upkeep.alarms import alarms
@@ -32,21 +32,23 @@ from mulin.project.upkeep.facts import gather
 ROWS = 20
 
 
-@page(verb="system.run")
+@declare_page_access(verb="system.run")
 def upkeep(request: Request) -> HttpResponse:
     """Show the background jobs, the last backup and drill, disk and database usage, and any alarms."""
     viewer, now = request.viewer, timezone.now()
-    facts, counts = gather(now), queries.counts(viewer)
+    facts, counts = gather(now), queries.count_jobs_by_state(viewer)
     listing = Listing(
         title=_("运行状态"),
-        rows=queries.listed(viewer, state=""),
+        rows=queries.list_visible_jobs(viewer, state=""),
         views=[
-            ListView(_("全部后台任务")),
-            *(ListView(state.label, f"?state={state.value}", counts[state.value]) for state in State),
+            ListTab(_("全部后台任务")),
+            *(ListTab(state.label, f"?state={state.value}", counts[state.value]) for state in State),
         ],
         filters=[ChoiceFilter("state", _("状态"), State.choices), DateFilter(_("计划时间"), "due_at__date")],
         columns=[
-            Column(_("后台任务"), lambda job: Cell(kinds.title_of(job), reverse("jobs:progress", args=[job.uuid]))),
+            Column(
+                _("后台任务"), lambda job: Cell(kinds.get_job_title(job), reverse("jobs:progress", args=[job.uuid]))
+            ),
             Column(_("计划时间"), "due_at", sort="due_at"),
             Column(_("状态"), _describe_state),
             Column(_("说明"), _describe_outcome, wraps=True),
@@ -67,7 +69,7 @@ def _describe_state(job: Job) -> Cell:
 def _describe_outcome(job: Job) -> str:
     if job.state == State.FAILED:
         return render_to_string("jobs/why.html", {"job": job})
-    return _("，").join(f"{word} {number}" for word, number in kinds.figures_of(job))
+    return _("，").join(f"{word} {number}" for word, number in kinds.list_job_counters(job))
 
 
 def _build_retry_button(job: Job) -> Cell:
@@ -76,11 +78,11 @@ def _build_retry_button(job: Job) -> Cell:
     return Cell(_("再做一次"), post=reverse("upkeep-again", args=[job.uuid]))
 
 
-@page(verb="system.run", get=False, post=True)
+@declare_page_access(verb="system.run", get=False, post=True)
 def again(request: Request, uuid: UUID) -> HttpResponse:
     """Queue a failed background job to run again."""
     viewer = request.viewer
-    with press(request):
-        asking.again(queries.one(uuid, viewer=viewer), by=viewer, now=timezone.now())
+    with refusal_as_message(request):
+        asking.retry_failed_job(queries.get_job_or_404(uuid, viewer=viewer), by=viewer, now=timezone.now())
         messages.success(request, _("排上了，马上再做一次。"))
     return redirect("upkeep")

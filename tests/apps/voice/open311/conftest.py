@@ -9,7 +9,7 @@ from django.core.cache import cache
 from django.utils import timezone
 from pytest_django.live_server_helper import LiveServer
 
-from mulin.core.access.actions import make_key
+from mulin.core.access.actions import create_api_key
 from mulin.core.access.models import ApiKey
 from mulin.core.gate import SYSTEM
 from mulin.core.places.models import Place
@@ -37,7 +37,7 @@ def outlined() -> World:
 
 def token(scope: str = ApiKey.Scope.POST, name: str = "市民热线小程序") -> str:
     street = Place.objects.get(path="BG/")
-    return make_key(street, name=name, scope=scope, by=SYSTEM, now=timezone.now()).token
+    return create_api_key(street, name=name, scope=scope, by=SYSTEM, now=timezone.now()).token
 
 
 @pytest.fixture

@@ -14,7 +14,7 @@ from pytest_django.live_server_helper import LiveServer
 import mulin
 from mulin.apps.voice.models import Posted, Voice
 from mulin.apps.voice.views.open311 import endpoints
-from mulin.core.access.actions import revoke_key
+from mulin.core.access.actions import revoke_api_key
 from mulin.core.access.models import ApiKey
 from mulin.core.gate import SYSTEM
 from tests.apps.voice.open311.conftest import INSIDE, token
@@ -69,7 +69,7 @@ def test_without_a_good_key_nothing_is_taken(client_of: Make, given: str) -> Non
 def test_a_revoked_key_is_refused_and_what_it_brought_stays(client_of: Make, town: World) -> None:
     client = client_of(token())
     number = client.post(service_code="clean", description="x", **INSIDE).value[0]["service_request_id"]
-    revoke_key(ApiKey.objects.get(), town.street, by=SYSTEM, now=NOON)
+    revoke_api_key(ApiKey.objects.get(), town.street, by=SYSTEM, now=NOON)
     assert client.post(service_code="clean", description="y", **INSIDE).status == 403
     assert client.get(f"requests/{number}").status == 200
     assert not ApiKey.objects.filter(token_mac__contains=client.api_key).exists()

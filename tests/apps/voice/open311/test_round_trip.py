@@ -19,7 +19,7 @@ from mulin.apps.voice.models import Category, Commitment, Posted, Voice
 from mulin.core.access.models import ApiKey
 from mulin.core.gate import Viewer
 from mulin.core.records import checks
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from tests.apps.voice.open311.conftest import INSIDE, OUTSIDE, token
 from tests.apps.voice.open311.spec import Client
@@ -60,7 +60,7 @@ def test_a_category_of_the_street_s_own_is_a_service_until_it_ends(client_of: Ma
     assert shown["service_request_id"] == posted["service_request_id"]
     categories = Browser().get("/api/openapi.json").json()["paths"]["/api/v1/matters"]["get"]["parameters"]
     assert "well" in next(one for one in categories if one["name"] == "category")["schema"]["enum"]
-    Category.objects.filter(code="well").update(ends_on=local_day(now) - timedelta(days=1))
+    Category.objects.filter(code="well").update(ends_on=to_local_date(now) - timedelta(days=1))
     cache.clear()
     assert client.post(service_code="well", address_string="桂花新村社区").status == 404
     assert client.get("requests", service_code="well").valid("service_requests") == [shown]
@@ -111,7 +111,7 @@ def test_from_a_post_to_the_judged_result(client_of: Make, town: World) -> None:
     [asked] = client.get(f"requests/{number}").valid("service_requests")
     assert asked["description"] == "三幢楼道灯\n二楼到三楼不亮"
     assert asked["agency_responsible"] == "桂花新村物业"
-    answering.promise(number=number, what="换灯", due=local_day(now) + timedelta(days=2), by=town.unit, now=now)
+    answering.promise(number=number, what="换灯", due=to_local_date(now) + timedelta(days=2), by=town.unit, now=now)
     promise = Commitment.objects.get(matter__thread__number=number)
     answering.deliver(
         number=number, commitment=promise.uuid, text="换好了", photos=[Photo(photo())], by=town.unit, now=now
@@ -129,7 +129,7 @@ def test_from_a_post_to_the_judged_result(client_of: Make, town: World) -> None:
     everything = client.get("requests").body + client.get(f"requests/{number}").body
     for private in (WORDS, "赵小满", "00000002002", "a@example.org", "example.org/a.jpg", "3 幢"):
         assert private.encode() not in everything
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_client_by_somebody_else_reads_the_same(live_server: LiveServer, town: World) -> None:

@@ -29,7 +29,7 @@ pytestmark = pytest.mark.usefixtures("world")
 
 
 def work(hours=0):
-    while running.run_one(lambda: timezone.now() + timedelta(hours=hours)):
+    while running.run_next_job(lambda: timezone.now() + timedelta(hours=hours)):
         pass
 
 
@@ -55,7 +55,7 @@ def test_a_text_is_one_report_however_often_wechat_retries(world, api):
     assert (voice.words.text, voice.channel, voice.place) == ("桂花新村社区的路灯坏了 <b>&", "account", world.gh)
     assert (voice.speaker, voice.by_another_hand, list_added(), api.asked) == (None, False, [], [])
     assert "公众号" in read_desk(world)
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_two_senders_with_the_same_message_id_are_both_heard():
@@ -106,7 +106,7 @@ def test_the_community_of_a_stranger(world, texts, paths):
     replies = [Phone().write(text) for text in texts]
     assert list(Voice.objects.order_by("pk").values_list("place_path", flat=True)) == paths
     assert ("还不知道是哪个社区" in replies[-1]) == (paths[-1] == "BG/")
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_the_link_for_notifications_gives_the_community_and_not_the_speaker(world, api):
@@ -153,7 +153,7 @@ def test_a_photo_is_answered_at_once_and_fetched_once_by_a_job(world, api):
     work(1)
     assert read_desk(world).count('src="/say/photo/') == 2
     assert set(WeChatMessage.objects.values_list("media_key", flat=True)) == {""}
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.mark.parametrize(
@@ -184,7 +184,7 @@ def test_a_voice_message_becomes_a_recording_that_the_worker_hears(world, api):
     (address,) = set(re.findall(r'<audio[^>]* src="([^"]+)"', read_desk(world)))
     assert signed_in("office-1", "office", world.street).get(address).status_code == 200
     assert (Attachment.objects.count(), Client().get(address).status_code) == (1, 404)
-    assert list(checks.findings()) == []
+    assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_voice_message_that_cannot_be_played_is_told_to_the_worker(world, api):
@@ -224,7 +224,7 @@ def test_nothing_is_fetched_for_a_withdrawn_report(world, api, forget):
 
 def test_the_record_of_messages_goes_after_a_year():
     Phone().write("银杏里")
-    list(retention.run(now=timezone.now() + timedelta(days=364)))
+    list(retention.delete_all_expired(now=timezone.now() + timedelta(days=364)))
     assert WeChatMessage.objects.exists()
-    list(retention.run(now=timezone.now() + timedelta(days=367)))
+    list(retention.delete_all_expired(now=timezone.now() + timedelta(days=367)))
     assert not WeChatMessage.objects.exists()

@@ -10,7 +10,7 @@ from django.utils import timezone
 
 from mulin.apps.voice.models import Voice
 from mulin.core.notifications import ports
-from mulin.core.notifications.wechat_messages import Envelope
+from mulin.core.notifications.wechat_messages import WeChatEnvelope
 from tests.apps.voice.wechat.stand_in import KEY, TOKEN, Phone, encrypt, sha1
 
 EXAMPLE = (
@@ -28,7 +28,7 @@ def phone(request, settings, world):
 
 
 def test_wechats_published_examples():
-    envelope = Envelope("wxba5fad812f8e6fb9", "AAAAA", "A" * 43)
+    envelope = WeChatEnvelope("wxba5fad812f8e6fb9", "AAAAA", "A" * 43)
     query = {"signature": "f464b24fc39322e44b38aa78f5edd27bd1441696", "timestamp": "1714036504", "nonce": "1514711492"}
     envelope.verify_signature(query, datetime.fromtimestamp(1714036504, UTC))
     query = {"msg_signature": "046e02f8204d34f8ba5fa3b1db94908f3df2e9b3", "timestamp": "1714112445"}
@@ -98,4 +98,4 @@ def test_without_settings_nothing_is_there(world, settings, gateway):
 
 def test_a_wrong_key_is_named(settings):
     settings.MULIN_GATEWAYS["MULIN_WECHAT_AES_KEY"] = "short"
-    assert ports.misconfigured("wechat")[1] == "MULIN_WECHAT_AES_KEY must be 43 letters and digits."
+    assert ports.find_gateway_setting_error("wechat")[1] == "MULIN_WECHAT_AES_KEY must be 43 letters and digits."

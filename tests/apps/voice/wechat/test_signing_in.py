@@ -30,7 +30,7 @@ def show_receipt(browser, slip):
 
 
 def issue(world, person=None):
-    return access.issue_card(person or world.wang, by=world.worker, now=timezone.now(), pin=PIN).card
+    return access.issue_neighbour_card(person or world.wang, by=world.worker, now=timezone.now(), pin=PIN).card
 
 
 def is_in(phone):
@@ -85,7 +85,7 @@ def test_a_linked_card_signs_her_in_and_makes_her_the_speaker(world, api, phone)
     assert phone.write("在门口").startswith("补在")
     assert Voice.objects.values_list("speaker", "place").get() == (world.wang.pk, world.door.pk)
     assert phone.openid not in str([*WeChatLink.objects.values(), *WeChatMessage.objects.values()])
-    assert "绑定了微信" in [row.text for part in personal_data.everything(world.wang) for row in part.rows]
+    assert "绑定了微信" in [row.text for part in personal_data.collect_personal_data(world.wang) for row in part.rows]
 
 
 def test_the_way_back_holds_once_for_ten_minutes_in_one_browser(api, phone, monkeypatch):
@@ -153,15 +153,15 @@ def test_a_card_has_one_wechat_and_a_wechat_one_card(world, api, card, phone):
 
 
 def erase(world, now):
-    asked = people.ask(person=world.wang, kind="erasure", proof="identity", by=world.worker, now=now)
-    people.erase(request=asked, by=SYSTEM, now=now)
+    asked = people.create_data_request(person=world.wang, kind="erasure", proof="identity", by=world.worker, now=now)
+    people.grant_erasure_request(request=asked, by=SYSTEM, now=now)
 
 
 ENDINGS = {
     "revoked": lambda world, now: access.revoke_card(Card.objects.get(), by=world.worker, now=now),
     "replaced": lambda world, _now: issue(world),
-    "died": lambda world, now: people.mark_left(person=world.wang, by=world.worker, now=now, died=True),
-    "moved away": lambda world, now: people.mark_left(person=world.wang, by=world.worker, now=now),
+    "died": lambda world, now: people.record_departure(person=world.wang, by=world.worker, now=now, died=True),
+    "moved away": lambda world, now: people.record_departure(person=world.wang, by=world.worker, now=now),
     "merged away": lambda world, now: merge_people(keep=world.li, other=world.wang, by=SYSTEM, now=now),
     "merged into": lambda world, now: merge_people(keep=world.wang, other=world.li, by=SYSTEM, now=now),
     "erased": erase,

@@ -14,9 +14,9 @@ from mulin.apps.care.models import OPEN, Helper, Pair, Visit
 from mulin.apps.care.queries.stand_ins import candidates
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.places.permission import need_at
-from mulin.core.records.days import end_of, local_day, midnight
-from mulin.core.refusals import need
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.days import end_of_day, start_of_day, to_local_date
+from mulin.core.refusals import require
 
 LONGEST = timedelta(days=183)
 
@@ -24,7 +24,7 @@ LONGEST = timedelta(days=183)
 def _held(helper: Helper, by: Viewer) -> Helper:
     """Lock a helper's row; the actor must be that helper or a care worker of the place."""
     if by.person != str(helper.person.uuid):
-        need_at(by, VERB, helper.person.place_path)
+        require_permission_at(by, VERB, helper.person.place_path)
     return Helper.objects.select_for_update(no_key=True).get(pk=helper.pk)
 
 
@@ -33,20 +33,22 @@ def go_away(*, helper: Helper, first_on: date, last_on: date, by: Viewer, now: d
 
     A stand-in keeps only the days already agreed to.
     """
-    today = local_day(now)
+    today = to_local_date(now)
     with transaction.atomic():
         row = _held(helper, by)
-        need(row.left_at is None, _("已经不做帮扶人了。"))
-        need(first_on <= last_on, _("结束的日子比开始还早，请核对。"))
-        need(today <= last_on <= today + LONGEST, _("请假的最后一天要在今天起的半年以内。更久的，请告诉社区换人。"))
-        need(first_on >= today - LONGEST, _("请假开始的日子太早了，请核对年份。"))
+        require(row.left_at is None, _("已经不做帮扶人了。"))
+        require(first_on <= last_on, _("结束的日子比开始还早，请核对。"))
+        require(today <= last_on <= today + LONGEST, _("请假的最后一天要在今天起的半年以内。更久的，请告诉社区换人。"))
+        require(first_on >= today - LONGEST, _("请假开始的日子太早了，请核对年份。"))
         if (row.away_from, row.away_until) == (first_on, last_on):
             return row
         changed = row.away_until is not None and row.away_until >= today
         row.away_from, row.away_until = first_on, last_on
         row.save(update_fields=["away_from", "away_until"])
         ahead = Visit.objects.filter(state=Visit.State.PLANNED, starts_at__gt=now)
-        for visit in ahead.filter(pair__helper=row, ends_at__gt=midnight(first_on), starts_at__lt=end_of(last_on)):
+        for visit in ahead.filter(
+            pair__helper=row, ends_at__gt=start_of_day(first_on), starts_at__lt=end_of_day(last_on)
+        ):
             visits.cancel(visit=visit, by=SYSTEM, now=now)
         for cover in Pair.objects.filter(covers__helper=row, state__in=OPEN):
             _shorten(cover, first_on, last_on, now)
@@ -69,7 +71,7 @@ def _shorten(cover: Pair, first: date, last: date, now: datetime) -> None:
         cover.next_due = cover.next_due and max(cover.next_due, first)
         cover.save(update_fields=["first_on", "last_on", "next_due"])
         for visit in cover.visits.filter(state=Visit.State.PLANNED, starts_at__gt=now):
-            if not cover.includes(local_day(visit.starts_at)):
+            if not cover.includes(to_local_date(visit.starts_at)):
                 visits.cancel(visit=visit, by=SYSTEM, now=now)
         if cover.began_at:
             notices.outdated([cover], now)
@@ -81,17 +83,17 @@ def stand_in(*, pair: Pair, helper: Helper, by: Viewer, now: datetime, extra: bo
 
     With `extra`, a helper at full capacity is asked to take one more household, for these days only.
     """
-    today = local_day(now)
+    today = to_local_date(now)
     with transaction.atomic():
         row = held(pair)
-        gate.need(by, VERB, row)
+        gate.require_permission(by, VERB, row)
         first, last = max(row.helper.away_from or today, today), row.helper.away_until
         regular = row.state == Pair.State.ACTIVE and row.last_on is None
-        need(regular and last and first <= last, _("这一对的帮扶人没有请假，不用替班。"))
-        need(not row.stand_ins.filter(state__in=OPEN).exists(), _("已经请了人替班。要换人，请先结束那一位的。"))
+        require(regular and last and first <= last, _("这一对的帮扶人没有请假，不用替班。"))
+        require(not row.stand_ins.filter(state__in=OPEN).exists(), _("已经请了人替班。要换人，请先结束那一位的。"))
         helper = Helper.objects.select_for_update(no_key=True).get(pk=helper.pk)
         able = {one.helper.pk: one for one in candidates(row, now) if extra or not one.full}
-        need(helper.pk in able, _("这一位现在不能替班：户数满了、培训到期、也请了假，或者和这一户不合适。"))
+        require(helper.pk in able, _("这一位现在不能替班：户数满了、培训到期、也请了假，或者和这一户不合适。"))
         if able[helper.pk].full:
             # Temporary: ending a pair marked as extra lowers the capacity again.
             helper.capacity += 1
@@ -128,7 +130,7 @@ def _back(row: Helper, now: datetime) -> None:
 
 def end_due(*, now: datetime) -> None:
     """End the helper absences and stand-ins whose last day has passed. Run by the scheduler."""
-    today = local_day(now)
+    today = to_local_date(now)
     for helper in Helper.objects.filter(away_until__lt=today):
         with transaction.atomic():
             _back(helper, now)

@@ -19,11 +19,17 @@ from mulin.core.gate import Viewer
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications.contacts import Contact
 from mulin.core.people.models import Person
-from mulin.core.places.permission import need_at
-from mulin.core.places.queries import community_of, community_path, duty_phone, prefixes, street
-from mulin.core.records.days import local_day
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.queries import (
+    choose_duty_phone,
+    find_community_of_path,
+    find_subdistrict,
+    get_community_path,
+    list_path_prefixes,
+)
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 OPEN_FOR = timedelta(hours=24)  # and by then somebody else has looked at it
 TRUST, EMERGENCY = "care.trust", "care.confirm"
@@ -38,19 +44,19 @@ def break_glass(*, person: Person, reason: str, by: Viewer, now: datetime) -> Em
     """
     if not by.can_somewhere(EMERGENCY):
         raise Http404
-    need(reason in Emergency.Reason.values, _("请选是什么急事。"))
+    require(reason in Emergency.Reason.values, _("请选是什么急事。"))
     with acting(person.place_path, by=by, now=now) as acts:
         row = Emergency.objects.create(
             person=person, reason=reason, opened_by=by.ref, opened_at=now, until=now + OPEN_FOR
         )
         acts.add_entry("glass_broken", why=reason)
-        number, home = acts.thread.number, community_path(person.place_path)
+        number, home = acts.thread.number, get_community_path(person.place_path)
         why = {"who": by.name, "why": row.get_reason_display(), "hours": OPEN_FOR // timedelta(hours=1)}
-        notifications.tell(
+        notifications.queue_notifications(
             app=KIND,
             about=number,
             text=_("%(who)s紧急查看了一户：%(why)s。请在 %(hours)s 小时内复看。") % why,
-            drafts=[notifications.Draft(number, None, home, phone=True)],
+            drafts=[notifications.Addressee(number, None, home, phone=True)],
             now=now,
         )
     return row
@@ -59,29 +65,29 @@ def break_glass(*, person: Person, reason: str, by: Viewer, now: datetime) -> Em
 def look_at(*, emergency: Emergency, by: Viewer, now: datetime) -> None:
     """Record that a second person has reviewed the reason for an emergency access."""
     place_path = emergency.person.place_path
-    need_at(by, TRUST, place_path)
-    need(by.ref != emergency.opened_by, _("自己打开的，要另一个人来看。"))
+    require_permission_at(by, TRUST, place_path)
+    require(by.ref != emergency.opened_by, _("自己打开的，要另一个人来看。"))
     with transaction.atomic():
         Emergency.objects.filter(pk=emergency.pk, seen_at=None).update(seen_by=by.ref, seen_at=now)
-        home = community_path(place_path)
+        home = get_community_path(place_path)
         # A community's emergencies share one thread, so its calls are settled only after the last review.
         if not Emergency.objects.filter(person__place_path__startswith=home, seen_at=None).exists():
             for number in Thread.objects.filter(kind=KIND, place_path=home).values_list("number", flat=True):
-                notifications.settle(number=number, by=by, now=now)
+                notifications.close_pending_notifications(number=number, by=by, now=now)
 
 
 def second(numbers: Iterable[str]) -> dict[str, Contact]:
     """Return the current reviewer of emergency access to telephone, for each care thread number."""
     found = {}
     for thread in Thread.objects.filter(kind=KIND, number__in=list(numbers)):
-        home = community_of(thread.place_path)
-        grants = RoleGrant.objects.current(local_day(timezone.now())).filter(
-            role__in=TRUSTED, place__path__in=prefixes(thread.place_path)
+        home = find_community_of_path(thread.place_path)
+        grants = RoleGrant.objects.current(to_local_date(timezone.now())).filter(
+            role__in=TRUSTED, place__path__in=list_path_prefixes(thread.place_path)
         )
         # who is nearest; a stand-in was named after whom she stands for
         row = grants.select_related("login").order_by("-place__path", "-pk").first()
         if home is not None and row is not None:
-            phone = duty_phone(home, street())
+            phone = choose_duty_phone(home, find_subdistrict())
             page = reverse("care:glass")
             found[thread.number] = Contact(row.login.display_name, home.title, phone, row.login.uuid, page)
     return found

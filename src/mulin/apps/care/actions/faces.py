@@ -11,7 +11,7 @@ from mulin.apps.care.models import Contact, Helper
 from mulin.core.gate import Viewer
 from mulin.core.records import attachments
 from mulin.core.records.models import Attachment
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 
 def show(*, row: Contact | Helper, photo: bytes, agreed: bool, by: Viewer, now: datetime) -> None:
@@ -19,14 +19,14 @@ def show(*, row: Contact | Helper, photo: bytes, agreed: bool, by: Viewer, now: 
 
     A contact's photo is public; a helper's is shown to the households that the helper visits.
     """
-    need(agreed, _("照片要本人同意才能放上去。"))
+    require(agreed, _("照片要本人同意才能放上去。"))
     helps = isinstance(row, Helper)
     path = row.person.place_path if isinstance(row, Helper) else row.place_path
     audience = Attachment.STAFF if helps else Attachment.PUBLIC
     with acting(path, by=by, now=now) as acts:
         drop(row=row, by=by, now=now)
-        file = attachments.keep(acts.thread, photo, role="contact", audience=audience, now=now)
-        need(file.content_type == "image/jpeg", _("这里只放照片。"))
+        file = attachments.create_attachment(acts.thread, photo, role="contact", audience=audience, now=now)
+        require(file.content_type == "image/jpeg", _("这里只放照片。"))
         row.photo, row.photo_agreed_at = file, now
         row.save(update_fields=["photo", "photo_agreed_at"])
         acts.add_entry("face_shown", files=[file.sha256])
@@ -35,5 +35,5 @@ def show(*, row: Contact | Helper, photo: bytes, agreed: bool, by: Viewer, now: 
 def drop(*, row: Contact | Helper, by: Viewer, now: datetime) -> None:
     """Delete a contact's or helper's portrait photo and its file. The caller checks the permission."""
     if row.photo is not None:
-        attachments.drop(row.photo, by=by, now=now)
+        attachments.delete_attachment(row.photo, by=by, now=now)
         row.photo = None

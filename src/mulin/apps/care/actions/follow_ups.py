@@ -18,12 +18,12 @@ from mulin.apps.care.rules.people import among, identity
 from mulin.core import gate
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login, RoleGrant
-from mulin.core.access.viewers import viewer_of
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.places.queries import prefixes
-from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked_or_404
-from mulin.core.refusals import need
+from mulin.core.places.queries import list_path_prefixes
+from mulin.core.records.days import to_local_date
+from mulin.core.records.locking import lock_row_or_404
+from mulin.core.refusals import require
 
 Kind, Result = FollowUp.Kind, FollowUp.Result
 AFTER = dict.fromkeys(SAY_MORE, Kind.FOUND) | {DANGER: Kind.DANGER, NOT_MET: Kind.NOT_MET}
@@ -38,12 +38,12 @@ def involved(row: FollowUp, by: Viewer) -> bool:
 
 def _list_colleagues(row: FollowUp, verb: str) -> list[Login]:
     """Return the uninvolved workers who hold a permission at the resident's place, nearest first."""
-    today, roles = local_day(row.raised_at), [role.code for role in ROLES.values() if verb in role.verbs]
+    today, roles = to_local_date(row.raised_at), [role.code for role in ROLES.values() if verb in role.verbs]
     grants = RoleGrant.objects.current(today).filter(
-        role__in=roles, place__path__in=prefixes(row.pair.person.place_path), login__is_active=True
+        role__in=roles, place__path__in=list_path_prefixes(row.pair.person.place_path), login__is_active=True
     )
     logins = [grant.login for grant in grants.select_related("login").order_by("-place__path", "pk")]
-    return [one for one in logins if not involved(row, viewer_of(one, today=today, powers=False))]
+    return [one for one in logins if not involved(row, build_login_viewer(one, today=today, powers=False))]
 
 
 def _owner(row: FollowUp) -> Login | None:
@@ -80,10 +80,10 @@ def drop(rows: QuerySet[FollowUp], now: datetime) -> int:
 
 
 def _held(row: FollowUp, by: Viewer) -> FollowUp:
-    held = locked_or_404(FollowUp, "pair__person", "pair__helper__person", "visit", pk=row.pk)
-    gate.need(by, VERB, held)
-    need(held.done_at is None, _("这件事已经有人办完了。"))
-    need(not involved(held, by), _("这件事是您记的，或者和您有关，要请另一位同事来定。"))
+    held = lock_row_or_404(FollowUp, "pair__person", "pair__helper__person", "visit", pk=row.pk)
+    gate.require_permission(by, VERB, held)
+    require(held.done_at is None, _("这件事已经有人办完了。"))
+    require(not involved(held, by), _("这件事是您记的，或者和您有关，要请另一位同事来定。"))
     return held
 
 
@@ -109,7 +109,7 @@ def finish(*, row: FollowUp, result: str, by: Viewer, now: datetime) -> FollowUp
     """Record a follow-up's result and tell the helper who reported the problem that it was dealt with."""
     with transaction.atomic():
         row = _held(row, by)
-        need(result in Result.values and result not in CONSEQUENTIAL, _("请选择处理结果。"))
+        require(result in Result.values and result not in CONSEQUENTIAL, _("请选择处理结果。"))
         row = close(row, result, by, now)
         if row.kind in {Kind.ENDED, Kind.RESUMED} and result == Result.SPOKE:
             notices.said(row.pair, by, now)

@@ -21,13 +21,13 @@ from mulin.apps.care.rules.people import among
 from mulin.core import gate
 from mulin.core.events import ConsentWithdrawn, PeopleMoved, PersonLeft, PersonStayed, subscribe
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.people.availability import Span, need_free
+from mulin.core.people.availability import BusyPeriod, require_helpers_available
 from mulin.core.people.models import Person, Purpose
-from mulin.core.places.permission import need_at
-from mulin.core.places.queries import community_path
-from mulin.core.records.sealed import seal
-from mulin.core.records.writing import writing
-from mulin.core.refusals import Refusal, need
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.sealed import store_sealed_text
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import Refusal, require
 
 LONGEST = 500
 
@@ -37,7 +37,7 @@ def end_pair(*, pair: Pair, side: str, by: Viewer, now: datetime) -> None:
     with transaction.atomic():
         row = held(pair)
         need_side(by, row, side)
-        need(row.state in OPEN, _("这一对已经结束了。"))
+        require(row.state in OPEN, _("这一对已经结束了。"))
         close(row, Pair.End.HELPER if side == "helper" else Pair.End.HOME, now, parted=True)
 
 
@@ -45,34 +45,34 @@ def withdraw(*, pair: Pair, by: Viewer, now: datetime) -> None:
     """Withdraw a proposed pair, as when nobody answers or the helper is full; it may be proposed again."""
     with transaction.atomic():
         row = held(pair)
-        gate.need(by, VERB, row)
-        need(row.state == Pair.State.PROPOSED, _("这一对已经不在等答复了。"))
+        gate.require_permission(by, VERB, row)
+        require(row.state == Pair.State.PROPOSED, _("这一对已经不在等答复了。"))
         close(row, Pair.End.WITHDRAWN, now)
 
 
 def allow_again(*, pair: Pair, by: Viewer, now: datetime) -> None:  # noqa: ARG001 - as every action
     """Let two people who parted be paired again, after a change of mind or a mistake. A ban stays in force."""
-    gate.need(by, VERB, pair)
+    gate.require_permission(by, VERB, pair)
     own = among(by, pair.person.uuid, pair.helper.person.uuid)
-    need(not own, _("您是这一对里的一方，另一方愿不愿意，要请同事去问。"))
+    require(not own, _("您是这一对里的一方，另一方愿不愿意，要请同事去问。"))
     Pair.objects.filter(helper=pair.helper_id, person=pair.person_id).update(parted=False)
 
 
 def needs_nobody(*, person: Person, by: Viewer, now: datetime) -> None:
     """Record that a resident no longer needs a helper, ending the assessment and the pairs."""
-    need_at(by, VERB, person.place_path)
+    require_permission_at(by, VERB, person.place_path)
     with transaction.atomic():
         stop_needing(person=person, end=Pair.End.HOME, now=now)
 
 
 def leave(*, helper: Helper, by: Viewer, now: datetime) -> Run | None:
     """Retire a helper and end the pairs at once; return the pairing run that proposes successors, or None."""
-    need_at(by, VERB, helper.person.place_path)
-    with writing(by=by, now=now):  # without pairs nothing is entered, so no thread may be opened
+    require_permission_at(by, VERB, helper.person.place_path)
+    with write_to_register(by=by, now=now):  # without pairs nothing is entered, so no thread may be opened
         row = Helper.objects.select_for_update().get(pk=helper.pk)
-        need(row.left_at is None, _("已经不做帮扶人了。"))
+        require(row.left_at is None, _("已经不做帮扶人了。"))
         pairs = list(row.pairs.filter(state__in=OPEN).select_related("person"))
-        homes = {community_path(pair.person.place_path) for pair in pairs}
+        homes = {get_community_path(pair.person.place_path) for pair in pairs}
         # Households in several communities need a run for the whole sub-district.
         path = homes.pop() if len(homes) == 1 else helper.person.place_path.partition("/")[0] + "/"
         run = propose(path=path, by=by, now=now, leaves=row) if pairs and by.can(VERB, path) else None
@@ -86,13 +86,13 @@ def leave(*, helper: Helper, by: Viewer, now: datetime) -> Run | None:
 
 def keep_apart(*, helper: Helper, person: Person, side: str, reason: str, by: Viewer, now: datetime) -> Ban:
     """Ban a helper and a resident from being paired; the reason is sealed, even from the care workers."""
-    need_at(by, VERB, person.place_path)
+    require_permission_at(by, VERB, person.place_path)
     words = reason.strip()
-    need(words and len(words) <= LONGEST, _("请写明理由，最多 500 个字。只有书记看得到。"))
-    need(side in Ban.Side.values, _("请选是谁提出来的。"))
+    require(words and len(words) <= LONGEST, _("请写明理由，最多 500 个字。只有书记看得到。"))
+    require(side in Ban.Side.values, _("请选是谁提出来的。"))
     with acting(person.place_path, by=by, now=now) as acts:
-        need(not Ban.objects.filter(helper=helper, person=person).exists(), _("这两位已经分开了。"))
-        sealed, told = seal(words)
+        require(not Ban.objects.filter(helper=helper, person=person).exists(), _("这两位已经分开了。"))
+        sealed, told = store_sealed_text(words)
         row = Ban.objects.create(helper=helper, person=person, side=side, reason=sealed, set_at=now, set_by=by.ref)
         for pair in Pair.objects.filter(helper=helper, person=person, state__in=OPEN):
             close(pair, Pair.End.BANNED, now)
@@ -102,9 +102,9 @@ def keep_apart(*, helper: Helper, person: Person, side: str, reason: str, by: Vi
 
 def keep_people_apart(*, one: Person, other: Person, side: str, reason: str, by: Viewer, now: datetime) -> list[Ban]:
     """Ban two people from being paired in advance, whichever of them is the helper."""
-    need(one != other, _("这是同一个人。"))
+    require(one != other, _("这是同一个人。"))
     helpers = Helper.objects.filter(person__in=[one, other], left_at=None).select_related("person").order_by("pk")
-    need(helpers, _("这两位都不是帮扶人，不会配到一起。"))
+    require(helpers, _("这两位都不是帮扶人，不会配到一起。"))
     with transaction.atomic():
         return [
             keep_apart(helper=row, person=other if row.person == one else one, side=side, reason=reason, by=by, now=now)
@@ -189,7 +189,7 @@ def visit_again(pair: Pair, ended_at: datetime, now: datetime) -> list[Visit]:
     back = []
     for visit in pair.visits.filter(pair_ended_at=ended_at, ends_at__gt=now, ended_at=None).order_by("starts_at"):
         with suppress(Refusal):
-            need_free([Span(pair.helper.person_id, visit.starts_at, visit.ends_at)])
+            require_helpers_available([BusyPeriod(pair.helper.person_id, visit.starts_at, visit.ends_at)])
             visit.state, visit.pair_ended_at = Visit.State.BEGUN if visit.began_at else Visit.State.PLANNED, None
             visit.save(update_fields=["state", "pair_ended_at"])
             back.append(visit)

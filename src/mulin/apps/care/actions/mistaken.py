@@ -12,8 +12,8 @@ from mulin.apps.care.actions.needing import VERB
 from mulin.apps.care.models import Assessment, Helper
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Consent
-from mulin.core.places.permission import need_at
-from mulin.core.records.used import used
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.used import find_referenced_rows
 
 Listed = Helper | Assessment | Consent
 
@@ -21,9 +21,9 @@ Listed = Helper | Assessment | Consent
 def remove_listed(*, rows: Sequence[Listed], by: Viewer, now: datetime, but: Collection[str] = ()) -> dict[int, str]:  # noqa: ARG001
     """Delete imported rows of one model that nothing uses; return the rows kept, with the model using each."""
     for path in {row.person.place_path for row in rows}:
-        need_at(by, VERB, path)
+        require_permission_at(by, VERB, path)
     with transaction.atomic():
-        stay = used(rows, but=but)
+        stay = find_referenced_rows(rows, but=but)
         gone = [row.pk for row in rows if row.pk not in stay]
         if gone:
             type(rows[0])._default_manager.filter(pk__in=gone).delete()  # noqa: SLF001 - Django's documented name
@@ -32,7 +32,7 @@ def remove_listed(*, rows: Sequence[Listed], by: Viewer, now: datetime, but: Col
 
 def restore_listed(*, row: Listed, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Restore a row's columns to the values they had before an import."""
-    need_at(by, VERB, row.person.place_path)
+    require_permission_at(by, VERB, row.person.place_path)
     for column, value in values.items():
         setattr(row, column, value)
     row.save(update_fields=list(values))

@@ -14,9 +14,9 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.places.permission import need_at
-from mulin.core.records.days import local_day
-from mulin.core.refusals import need
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require
 
 
 def name_contact(
@@ -32,9 +32,9 @@ def name_contact(
     agreed: bool = False,
 ) -> Contact:
     """Appoint the contact for every household of a place, replacing the previous one in that role."""
-    need_at(by, VERB, place.path)
-    need(role in Contact.Role.values and name.strip() and phone.strip(), _("请写姓名和电话：居民要找得到人。"))
-    today = local_day(now)
+    require_permission_at(by, VERB, place.path)
+    require(role in Contact.Role.values and name.strip() and phone.strip(), _("请写姓名和电话：居民要找得到人。"))
+    today = to_local_date(now)
     with transaction.atomic():
         # Lock the place, so that two simultaneous appointments cannot both stay current.
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)
@@ -57,16 +57,16 @@ def name_contact(
 
 def drop_photo(*, contact: Contact, by: Viewer, now: datetime) -> None:
     """Delete a contact's photo and its file when the contact no longer wants it shown."""
-    need_at(by, VERB, contact.place_path)
+    require_permission_at(by, VERB, contact.place_path)
     faces.drop(row=contact, by=by, now=now)
 
 
 def end_contact(*, contact: Contact, by: Viewer, now: datetime) -> None:
     """End a contact's appointment for a place and delete the photo."""
-    need_at(by, VERB, contact.place_path)
+    require_permission_at(by, VERB, contact.place_path)
     with transaction.atomic():
         drop_photo(contact=contact, by=by, now=now)
-        Contact.objects.filter(pk=contact.pk, ends_on=None).update(ends_on=local_day(now))
+        Contact.objects.filter(pk=contact.pk, ends_on=None).update(ends_on=to_local_date(now))
 
 
 def _store_grid_contact(worker: Contact) -> Contact:
@@ -80,9 +80,9 @@ def _store_grid_contact(worker: Contact) -> Contact:
 def ask(*, contact: Contact, person: Person, by: Viewer, now: datetime) -> Ask:
     """Record a resident's request to be contacted; repeating an open request changes nothing."""
     if by.person != str(person.uuid):
-        need_at(by, VERB, person.place_path)
+        require_permission_at(by, VERB, person.place_path)
     theirs = contact.ends_on is None and person.place_path.startswith(contact.place_path)
-    need(theirs, _("这一位不管您这个门牌了，请看看现在是谁。"))
+    require(theirs, _("这一位不管您这个门牌了，请看看现在是谁。"))
     if contact.pk is None:
         contact = _store_grid_contact(contact)
     return Ask.objects.get_or_create(contact=contact, person=person, answered_at=None, defaults={"asked_at": now})[0]
@@ -90,5 +90,5 @@ def ask(*, contact: Contact, person: Person, by: Viewer, now: datetime) -> Ask:
 
 def answered(*, asked: Ask, by: Viewer, now: datetime) -> None:
     """Record that somebody got in touch with the resident who asked for contact."""
-    gate.need(by, VERB, asked)
+    gate.require_permission(by, VERB, asked)
     Ask.objects.filter(pk=asked.pk, answered_at=None).update(answered_at=now, answered_by=by.ref)

@@ -15,11 +15,11 @@ from mulin.apps.care.models import Assessment, Helper, Pair
 from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RHYTHMS, RISKS, SLOTS, TIPS, join
 from mulin.apps.care.rules.people import among
 from mulin.core.gate import Viewer
-from mulin.core.people.actions import give_consents
+from mulin.core.people.actions import record_consents_in_bulk
 from mulin.core.people.models import Consent, Person, Purpose
-from mulin.core.places.permission import need_at
-from mulin.core.records.days import local_day
-from mulin.core.refusals import need
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require
 
 VERB = "care.work"
 LONGEST = timedelta(days=366)
@@ -55,10 +55,10 @@ class Offer:
 
 def check_needed(person: Person, said: Needed, today: date) -> None:
     """Refuse an incomplete or over-long needs assessment, or one of a person who has left."""
-    need(person.left_on is None, _("已经不在这里住了。"))
-    need(join(said.needs, NEEDS), _("请至少选一样需要帮的事。"))
-    need(said.risk in RISKS and said.every in RHYTHMS, _("请选要紧的程度和多久去一次。"))
-    need(today < said.expires_on <= today + LONGEST, _("评估最多管一年，到期要重新看过。"))
+    require(person.left_on is None, _("已经不在这里住了。"))
+    require(join(said.needs, NEEDS), _("请至少选一样需要帮的事。"))
+    require(said.risk in RISKS and said.every in RHYTHMS, _("请选要紧的程度和多久去一次。"))
+    require(today < said.expires_on <= today + LONGEST, _("评估最多管一年，到期要重新看过。"))
 
 
 def assess(*, person: Person, said: Needed, by: Viewer, now: datetime, wording: str = "") -> Assessment:
@@ -70,18 +70,18 @@ def assess_many(
     *, listed: Sequence[tuple[Person, Needed]], by: Viewer, now: datetime, wording: str = ""
 ) -> list[Assessment]:
     """Record the needs assessments of many signed forms, all or none; `wording` is their printed consent."""
-    today = local_day(now)
+    today = to_local_date(now)
     with transaction.atomic():
         people = take([person for person, _said in listed], by=by)
         for person, said in listed:
             check_needed(person, said, today)
-            need(not among(by, person.uuid), _("您自己需要什么帮助，要请同事来评估。"))
+            require(not among(by, person.uuid), _("您自己需要什么帮助，要请同事来评估。"))
         standing = Consent.objects.filter(purpose=Purpose.CARE, subject="", withdrawn_at=None, person__in=people)
         agreed = set(standing.values_list("person", flat=True))
         asked = [person for person in people if person.pk not in agreed]
         if asked:
-            need(wording.strip(), _("要本人同意才能登记。请把那句话念给本人听，同意了再勾上。"))
-            give_consents(people=asked, purpose=Purpose.CARE, wording=wording, by=by, now=now)
+            require(wording.strip(), _("要本人同意才能登记。请把那句话念给本人听，同意了再勾上。"))
+            record_consents_in_bulk(people=asked, purpose=Purpose.CARE, wording=wording, by=by, now=now)
         earlier = Assessment.objects.filter(person__in=people, ended_at=None)
         paused = dict(earlier.values_list("person", "paused_until"))
         earlier.update(ended_at=now)
@@ -110,10 +110,10 @@ def assess_many(
 
 def check_offer(person: Person, said: Offer, today: date) -> None:
     """Refuse a helper who has left or is untrained, or whose kind or capacity is invalid."""
-    need(person.left_on is None, _("已经不在这里住了。"))
-    need(said.kind in Helper.Kind.values, _("请选以什么身份帮扶。"))
-    need(1 <= said.capacity <= MOST, _("一个人最多结对三户。"))
-    need(said.trained_until >= today, _("要先培训过，才能结对。"))
+    require(person.left_on is None, _("已经不在这里住了。"))
+    require(said.kind in Helper.Kind.values, _("请选以什么身份帮扶。"))
+    require(1 <= said.capacity <= MOST, _("一个人最多结对三户。"))
+    require(said.trained_until >= today, _("要先培训过，才能结对。"))
 
 
 def enlist(
@@ -122,7 +122,9 @@ def enlist(
     """Create or update a helper; with consent, `photo` is shown to the households that the helper visits."""
     with transaction.atomic():
         row = enlist_many(listed=[(person, said)], by=by, now=now)[0]
-        need(row.capacity == said.capacity, _("现在帮着 %(n)s 户。要少帮几户，请先结束那几对。") % {"n": row.capacity})
+        require(
+            row.capacity == said.capacity, _("现在帮着 %(n)s 户。要少帮几户，请先结束那几对。") % {"n": row.capacity}
+        )
         if photo:
             show(row=row, photo=photo, agreed=agreed, by=by, now=now)
     return row
@@ -133,7 +135,7 @@ def enlist_many(*, listed: Sequence[tuple[Person, Offer]], by: Viewer, now: date
 
     A list ends no pair, so no helper's capacity drops below the current number of households.
     """
-    today = local_day(now)
+    today = to_local_date(now)
     with transaction.atomic():
         people = take([person for person, _said in listed], by=by)
         for person, said in listed:
@@ -160,7 +162,7 @@ def enlist_many(*, listed: Sequence[tuple[Person, Offer]], by: Viewer, now: date
 def take(people: Sequence[Person], *, by: Viewer) -> Sequence[Person]:
     """Require the care permission where these people live, and lock their rows until the transaction ends."""
     for path in {person.place_path for person in people}:
-        need_at(by, VERB, path)
+        require_permission_at(by, VERB, path)
     locking = Person.objects.select_for_update(no_key=True).filter(pk__in=[row.pk for row in people])
     list(locking.order_by("pk").values_list("pk"))
     return people

@@ -13,15 +13,15 @@ from django.utils.translation import override
 
 from mulin.apps.care.models import Pair, Visit
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.notifications import appointments, direct, personal, retracting
-from mulin.core.notifications.appointments import Change, Notice, Subject
-from mulin.core.notifications.date_wording import Phrase, Slot, Style
-from mulin.core.notifications.personal import Note
-from mulin.core.records.days import ZONE, end_of, local_day
+from mulin.core.notifications.appointments import AppointmentSubject, DateChange, DateChangeNotice
+from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot
+from mulin.core.notifications.personal import PersonalNote
+from mulin.core.records.days import ZONE, end_of_day, to_local_date
 
 AWAY = "care.away"
-TO_HOME = Style(
+TO_HOME = DateWordingStyle(
     "visit.home",
     new=Phrase("{place}约好{when}来看您。", "{when}{place}来看您"),
     moved=Phrase("原定{was}的走访改了：{place}约好{when}来看您。", "改为{when}{place}来看您"),
@@ -30,7 +30,7 @@ TO_HOME = Style(
     digits=True,
     names_end=False,
 )
-TO_HELPER = Style(
+TO_HELPER = DateWordingStyle(
     "visit.helper",
     new=Phrase("约好了：请您{when}去{place}家。", "{when}去{place}家"),
     moved=Phrase("原定{was}的走访改了：请您{when}去{place}家。", "改为{when}去{place}家"),
@@ -43,7 +43,7 @@ TO_HELPER = Style(
 
 def about(row: Pair | Visit) -> str:
     """Return the reference under which notifications about a pair or a visit are filed."""
-    return personal.reference("BF", row.uuid)
+    return personal.format_arrangement_reference("BF", row.uuid)
 
 
 def _names(pair: Pair) -> dict[str, str]:
@@ -52,21 +52,21 @@ def _names(pair: Pair) -> dict[str, str]:
 
 def _facts(visit: Visit) -> dict[str, str]:
     at = visit.starts_at
-    return _names(visit.pair) | {"when": f"{short_day(local_day(at))} {at.astimezone(ZONE):%H:%M}"}
+    return _names(visit.pair) | {"when": f"{format_short_date(to_local_date(at))} {at.astimezone(ZONE):%H:%M}"}
 
 
-def _both(row: Pair | Visit, to_home: str, to_helper: str) -> list[Note]:
+def _both(row: Pair | Visit, to_home: str, to_helper: str) -> list[PersonalNote]:
     pair, facts = (row, _names(row)) if isinstance(row, Pair) else (row.pair, _facts(row))
     texts = ((pair.person, to_home), (pair.helper.person, to_helper))
-    return [Note(person, about(row), text % facts) for person, text in texts if text]
+    return [PersonalNote(person, about(row), text % facts) for person, text in texts if text]
 
 
 def outdated(rows: Iterable[Pair | Visit], now: datetime) -> None:
     """Withdraw the unsent notifications and appointment reminders about these pairs or visits."""
     references = {about(row): isinstance(row, Visit) for row in rows}
-    personal.withdraw(list(references), now=now)
+    personal.withdraw_pending_notes(list(references), now=now)
     if visits := [reference for reference, is_visit in references.items() if is_visit]:
-        appointments.drop(visits, now=now)
+        appointments.cancel_pending_date_messages(visits, now=now)
 
 
 def _announce(visits: Iterable[Visit], by: Viewer, now: datetime, *, on: bool) -> None:
@@ -75,9 +75,11 @@ def _announce(visits: Iterable[Visit], by: Viewer, now: datetime, *, on: bool) -
         home, helper = visit.pair.person, visit.pair.helper.person
         for person, style, other in ((home, TO_HOME, helper), (helper, TO_HELPER, home)):
             slot = Slot(visit.starts_at, visit.ends_at, other.name)
-            change = Change("visit", None, slot) if on else Change("visit", slot, None)
-            notices.append(Notice(direct.to_person(person), Subject(about(visit), style), change))
-    appointments.announce(notices, now=now, by=by)
+            change = DateChange("visit", None, slot) if on else DateChange("visit", slot, None)
+            notices.append(
+                DateChangeNotice(direct.build_person_addressee(person), AppointmentSubject(about(visit), style), change)
+            )
+    appointments.announce_date_changes(notices, now=now, by=by)
 
 
 def called_off(visits: Iterable[Visit], now: datetime) -> None:
@@ -87,7 +89,7 @@ def called_off(visits: Iterable[Visit], now: datetime) -> None:
 
 def said(pair: Pair, by: Viewer, now: datetime) -> None:
     """Record that a worker personally gave both sides the news about their pair."""
-    personal.said([about(pair)], by=by, now=now)
+    personal.mark_told_by_worker([about(pair)], by=by, now=now)
 
 
 def begun(pairs: Sequence[Pair], now: datetime) -> None:
@@ -96,15 +98,15 @@ def begun(pairs: Sequence[Pair], now: datetime) -> None:
     with override("zh-hans"):
         for pair in pairs:
             if pair.first_on and pair.last_on:
-                days = {"first": short_day(pair.first_on), "last": short_day(pair.last_on)}
+                days = {"first": format_short_date(pair.first_on), "last": format_short_date(pair.last_on)}
                 text = _("%(first)s到%(last)s，由%(helper)s替班去看%(name)s。") % (_names(pair) | days)
                 people = [pair.person, pair.helper.person, *([pair.covers.helper.person] if pair.covers else [])]
-                notes += [Note(person, about(pair), text) for person in people]
+                notes += [PersonalNote(person, about(pair), text) for person in people]
             else:
                 notes += _both(
                     pair, _("以后由%(helper)s来看您，来以前会先约时间。"), _("您和%(name)s结对了，请约个时间去。")
                 )
-    personal.tell(notes, now=now)
+    personal.queue_personal_notes(notes, now=now)
 
 
 def ended(pair: Pair, now: datetime) -> None:
@@ -121,14 +123,14 @@ def ended(pair: Pair, now: datetime) -> None:
                 _("%(helper)s以后不来了，约过的走访也取消了。有事请找社区。"),
                 _("%(name)s家不用再去了，约过的走访也取消了。社工会跟您细说，谢谢您这些日子的照应。"),
             )
-    personal.tell(notes, now=now)
+    personal.queue_personal_notes(notes, now=now)
 
 
 def covered(pair: Pair, now: datetime) -> None:
     """Tell both sides that a stand-in's period is over."""
     outdated([pair], now)
     with override("zh-hans"):
-        personal.tell(
+        personal.queue_personal_notes(
             _both(pair, _("%(helper)s替班结束了。"), _("%(name)s家的替班结束了，不用再去，谢谢您。")), now=now
         )
 
@@ -137,17 +139,21 @@ def resumed(pair: Pair, now: datetime) -> None:
     """The pair goes on after a mistake, a pause or an absence. An absence that lasts is said again."""
     outdated([pair], now)
     with override("zh-hans"):
-        personal.tell(_both(pair, _("%(helper)s照旧来看您。"), _("您和%(name)s的结对照旧，请接着去。")), now=now)
+        personal.queue_personal_notes(
+            _both(pair, _("%(helper)s照旧来看您。"), _("您和%(name)s的结对照旧，请接着去。")), now=now
+        )
     away(pair, now)
 
 
 def end_taken_back(pair: Pair, visits: Sequence[Visit], ended_at: datetime, now: datetime) -> int:
     """Send a correction to those already told of a pair's mistaken end, and return how many they are."""
-    retracting.revive([about(pair), *map(about, visits)], ended_at)
+    retracting.restore_lapsed_notifications([about(pair), *map(about, visits)], ended_at)
     _announce([visit for visit in visits if visit.began_at is None], SYSTEM, now, on=True)
     with override("zh-hans"):
         text = _("刚才社区按错了，对不起。%(helper)s照旧去看%(name)s，约过的走访也照旧。") % _names(pair)
-    return retracting.retract(retracting.news(about(pair), ended_at), text=text, now=now)
+    return retracting.retract_notifications(
+        retracting.list_notifications_created_at(about(pair), ended_at), text=text, now=now
+    )
 
 
 def not_resumed(pair: Pair, stayed: str, now: datetime) -> None:
@@ -161,7 +167,9 @@ def not_resumed(pair: Pair, stayed: str, now: datetime) -> None:
     who = next(person.name for person in people if str(person.uuid) == stayed)
     with override("zh-hans"):
         text = _("社区登记错了，%(who)s一直住在这里，对不起。%(helper)s和%(name)s的结对没能接上，有事请找社区。")
-    personal.tell([Note(person, about(pair), text % (_names(pair) | {"who": who})) for person in people], now=now)
+    personal.queue_personal_notes(
+        [PersonalNote(person, about(pair), text % (_names(pair) | {"who": who})) for person in people], now=now
+    )
 
 
 def away(pair: Pair, now: datetime, *, changed: bool = False) -> None:
@@ -170,12 +178,14 @@ def away(pair: Pair, now: datetime, *, changed: bool = False) -> None:
     if first is None or last is None or pair.last_on is not None:
         return
     with override("zh-hans"):
-        facts = _names(pair) | {"first": short_day(first), "last": short_day(last)}
+        facts = _names(pair) | {"first": format_short_date(first), "last": format_short_date(last)}
         text = _("%(helper)s%(first)s到%(last)s请假，这些天有事请找社区。") % facts
         if changed:
-            personal.withdraw([about(pair)], now=now, kind=AWAY)
+            personal.withdraw_pending_notes([about(pair)], now=now, kind=AWAY)
             text = _("请假的日子改了：%(news)s") % {"news": text}
-    personal.tell([Note(pair.person, about(pair), text, kind=AWAY, until=end_of(last))], now=now)
+    personal.queue_personal_notes(
+        [PersonalNote(pair.person, about(pair), text, kind=AWAY, until=end_of_day(last))], now=now
+    )
 
 
 def paused(pair: Pair, now: datetime) -> None:
@@ -183,14 +193,14 @@ def paused(pair: Pair, now: datetime) -> None:
     outdated([pair], now)
     with override("zh-hans"):
         text = _("%(name)s这些天不在家，走访先停一停，约过的也取消了。恢复的时候社区会告诉您。")
-        personal.tell(_both(pair, "", text), now=now)
+        personal.queue_personal_notes(_both(pair, "", text), now=now)
 
 
 def planned(visits: Sequence[Visit], by: Viewer, now: datetime, *, rung: bool = False) -> None:
     """Announce planned visits to both sides; with `rung` a worker just agreed them by phone, so nobody is called."""
     _announce(visits, by, now, on=True)
     if rung:
-        personal.record_calls([about(visit) for visit in visits], by_ref=by.ref, now=now)
+        personal.mark_calls_as_made([about(visit) for visit in visits], by_ref=by.ref, now=now)
 
 
 def cancelled(visit: Visit, by: Viewer, now: datetime) -> None:
@@ -201,23 +211,27 @@ def cancelled(visit: Visit, by: Viewer, now: datetime) -> None:
 def denied(visit: Visit, now: datetime) -> None:
     """Tell a helper that a visit could not be confirmed."""
     with override("zh-hans"):
-        personal.tell(_both(visit, "", _("%(when)s 去%(name)s家的走访没有核实上，社工会来问您。")), now=now)
+        personal.queue_personal_notes(
+            _both(visit, "", _("%(when)s 去%(name)s家的走访没有核实上，社工会来问您。")), now=now
+        )
 
 
 def moved(visit: Visit, now: datetime) -> None:
     """Tell a helper that a visit recorded under the wrong name was corrected."""
     with override("zh-hans"):
-        personal.tell(_both(visit, "", _("%(when)s 的走访记错了人，已经改正，时间照改好的重新算。")), now=now)
+        personal.queue_personal_notes(
+            _both(visit, "", _("%(when)s 的走访记错了人，已经改正，时间照改好的重新算。")), now=now
+        )
 
 
 def followed_up(visit: Visit, now: datetime) -> None:
     """Tell a helper that the problem reported on a visit was dealt with."""
     with override("zh-hans"):
-        personal.tell(_both(visit, "", _("您说的%(name)s家的情况，社区已经去办了，谢谢您。")), now=now)
+        personal.queue_personal_notes(_both(visit, "", _("您说的%(name)s家的情况，社区已经去办了，谢谢您。")), now=now)
 
 
 def erased(pair: Pair, person: int, now: datetime) -> None:
     """Tell the remaining side that a pair has ended, without naming the person whose data is being erased."""
     with override("zh-hans"):
         text = _("您有一对结对结束了，约过的走访也取消了。不清楚是哪一对，请问社区。")
-        personal.tell([note for note in _both(pair, text, text) if note.person.pk != person], now=now)
+        personal.queue_personal_notes([note for note in _both(pair, text, text) if note.person.pk != person], now=now)

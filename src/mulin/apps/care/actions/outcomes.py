@@ -11,11 +11,11 @@ from mulin.apps.care.actions import follow_ups, notices
 from mulin.apps.care.actions.needing import VERB
 from mulin.apps.care.models import URGENT, Assessment, FollowUp, Pair, Visit
 from mulin.core.gate import Viewer
-from mulin.core.people.actions.moving import mark_left
+from mulin.core.people.actions.moving import record_departure
 from mulin.core.people.models import Person
-from mulin.core.places.permission import need_at
-from mulin.core.records.days import local_day
-from mulin.core.refusals import need
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require
 
 Kind, Result = FollowUp.Kind, FollowUp.Result
 LONGEST_PAUSE = timedelta(days=92)
@@ -24,7 +24,7 @@ AFTER_PAUSE = timedelta(days=3)  # who is just home again is visited soon
 
 def _close_urgent(row: FollowUp, result: str, by: Viewer, now: datetime) -> FollowUp:
     row = follow_ups.close(row, result, by, now)
-    need(row.kind in URGENT, _("请选择处理结果。"))
+    require(row.kind in URGENT, _("请选择处理结果。"))
     return row
 
 
@@ -54,24 +54,24 @@ def report_death(*, row: FollowUp, on: date, by: Viewer, now: datetime) -> None:
     """Close a follow-up because the resident has died, and register the death unless already done."""
     with transaction.atomic():
         person = _close_urgent(row, Result.DIED, by, now).pair.person
-        need(on <= local_day(now), _("去世日期不能在将来。"))
+        require(on <= to_local_date(now), _("去世日期不能在将来。"))
         if person.left_on is None:
-            mark_left(person=person, on=on, died=True, by=by, now=now)
+            record_departure(person=person, on=on, died=True, by=by, now=now)
 
 
 def _lock_assessment(person: Person, by: Viewer) -> Assessment:
-    need_at(by, VERB, person.place_path)
+    require_permission_at(by, VERB, person.place_path)
     rows = list(Assessment.objects.select_for_update().filter(person=person, ended_at=None))
-    need(rows and person.left_on is None, _("这位居民现在不是帮扶对象。"))
+    require(rows and person.left_on is None, _("这位居民现在不是帮扶对象。"))
     return rows[0]
 
 
 def pause_visits(*, person: Person, until: date, by: Viewer, now: datetime) -> None:
     """Cancel a resident's planned visits and notify the helpers; on `until` a worker checks for a return home."""
-    today = local_day(now)
+    today = to_local_date(now)
     with transaction.atomic():
         stands = _lock_assessment(person, by)
-        need(today < until <= today + LONGEST_PAUSE, _("询问日期要在明天到三个月以内。"))
+        require(today < until <= today + LONGEST_PAUSE, _("询问日期要在明天到三个月以内。"))
         begins = stands.paused_until is None
         stands.paused_until = until
         stands.save(update_fields=["paused_until"])
@@ -88,10 +88,10 @@ def resume_visits(*, person: Person, by: Viewer, now: datetime) -> None:
     """Resume a resident's paused visits: the next is due within days, and both sides are notified."""
     with transaction.atomic():
         stands = _lock_assessment(person, by)
-        need(stands.paused_until, _("走访没有暂停，可能同事刚恢复。"))
+        require(stands.paused_until, _("走访没有暂停，可能同事刚恢复。"))
         stands.paused_until = None
         stands.save(update_fields=["paused_until"])
         pairs = Pair.objects.filter(person=person, state=Pair.State.ACTIVE)
-        pairs.update(next_due=local_day(now) + min(AFTER_PAUSE, timedelta(days=stands.every)))
+        pairs.update(next_due=to_local_date(now) + min(AFTER_PAUSE, timedelta(days=stands.every)))
         for pair in pairs:
             notices.resumed(pair, now)

@@ -24,10 +24,10 @@ from mulin.apps.care.rules.proposal import Proposal, read
 from mulin.apps.care.rules.room import Start, can_begin
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.places.permission import need_at
-from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked_or_404
-from mulin.core.refusals import Refusal, need
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.days import to_local_date
+from mulin.core.records.locking import lock_row_or_404
+from mulin.core.refusals import Refusal, require
 
 HELPER, HOME = "helper", "home"
 ANSWERED = ["helper_yes_at", "home_yes_at"]
@@ -35,7 +35,7 @@ ANSWERED = ["helper_yes_at", "home_yes_at"]
 
 def propose(*, path: str, by: Viewer, now: datetime, leaves: Helper | None = None) -> Run:
     """Compute and store the best pairs for everybody under a place path; nobody is asked yet."""
-    need_at(by, VERB, path)
+    require_permission_at(by, VERB, path)
     return put_down(path=path, found=work_out(path, now, leaves=leaves), by=by, now=now, leaves=leaves)
 
 
@@ -43,7 +43,7 @@ def put_down(
     *, path: str, found: Proposal, by: Viewer, now: datetime, leaves: Helper | None = None, name: str = ""
 ) -> Run:
     """Store a computed pairing proposal for a worker to review; `name` is a uuid chosen in advance."""
-    need(found.lines or found.alone or leaves, _("这里还没有人登记需要帮扶。"))
+    require(found.lines or found.alone or leaves, _("这里还没有人登记需要帮扶。"))
     with acting(path, by=by, now=now) as acts:
         run = Run.objects.create(
             uuid=UUID(name) if name else uuid4(),
@@ -60,7 +60,7 @@ def put_down(
 
 def _settle(run: Run, state: str, by: Viewer, now: datetime) -> Run:
     row = Run.objects.select_for_update().get(pk=run.pk)
-    need(row.state == Run.State.PROPOSED, _("这份方案已经有人处理过了。"))
+    require(row.state == Run.State.PROPOSED, _("这份方案已经有人处理过了。"))
     row.state, row.settled_at, row.settled_by = state, now, by.ref
     row.save(update_fields=["state", "settled_at", "settled_by"])
     return row
@@ -73,7 +73,7 @@ def proposal(run: Run) -> Proposal:
 
 def adopt(*, run: Run, by: Viewer, now: datetime, without: Collection[str] = ()) -> list[Pair]:
     """Create a run's new pairs, except for the excluded households, and return them; both sides are then asked."""
-    gate.need(by, VERB, run)
+    gate.require_permission(by, VERB, run)
     with acting(run.place_path, by=by, now=now) as acts:
         row = _settle(run, Run.State.ADOPTED, by, now)
         wanted = [line for line in proposal(row).lines if not line.stays and line.home not in without]
@@ -109,7 +109,7 @@ def adopt(*, run: Run, by: Viewer, now: datetime, without: Collection[str] = ())
 
 def drop(*, run: Run, by: Viewer, now: datetime) -> None:
     """Discard a pairing run without creating its pairs."""
-    gate.need(by, VERB, run)
+    gate.require_permission(by, VERB, run)
     with acting(run.place_path, by=by, now=now) as acts:
         acts.add_entry("pairs_dropped", run=str(_settle(run, Run.State.DROPPED, by, now).uuid))
 
@@ -123,7 +123,7 @@ def need_side(by: Viewer, pair: Pair, side: str) -> None:
 
 def held(pair: Pair) -> Pair:
     """Return a pair, locked until the transaction ends."""
-    return locked_or_404(Pair, "helper__person", "person", "replaces", "run", pk=pair.pk)
+    return lock_row_or_404(Pair, "helper__person", "person", "replaces", "run", pk=pair.pk)
 
 
 def answer(*, pair: Pair, side: str, yes: bool, by: Viewer, now: datetime) -> Pair:
@@ -131,8 +131,8 @@ def answer(*, pair: Pair, side: str, yes: bool, by: Viewer, now: datetime) -> Pa
     with transaction.atomic():
         row = held(pair)
         need_side(by, row, side)
-        need(row.state == Pair.State.PROPOSED, _("这一对已经不在等答复了。"))
-        need(not (row.last_on and row.last_on < local_day(now)), _("要替班的日子已经过了，不用再答复。"))
+        require(row.state == Pair.State.PROPOSED, _("这一对已经不在等答复了。"))
+        require(not (row.last_on and row.last_on < to_local_date(now)), _("要替班的日子已经过了，不用再答复。"))
         _says(row, side, by, yes=yes, now=now)
         row.save(update_fields=ANSWERED)
         begin_ready(now=now)
@@ -152,7 +152,7 @@ def answer_many(*, willing: Mapping[str, Collection[str]], by: Viewer, now: date
         people = ("person__place_path", "person__uuid", "helper__person__uuid")
         signed: dict[str, list[int]] = defaultdict(list)
         for key, name, path, home, helper in Pair.objects.filter(pk__in=keys).values_list("pk", "uuid", *people):
-            need_at(by, VERB, path)
+            require_permission_at(by, VERB, path)
             for side in willing[str(name)]:
                 _need_outsider(by, home if side == HELPER else helper)
                 signed["helper_yes_at" if side == HELPER else "home_yes_at"].append(key)
@@ -196,7 +196,7 @@ def begin_ready(*, now: datetime) -> int:
         helper_yes_at__isnull=False,
         home_yes_at__isnull=False,
         person__in=needed.values("person"),
-    ).exclude(last_on__lt=local_day(now))
+    ).exclude(last_on__lt=to_local_date(now))
     if not agreed.exists():
         return 0
     with transaction.atomic():
@@ -219,7 +219,7 @@ def begin_ready(*, now: datetime) -> int:
         begun = [ready[one.pair] for one in fitting if one.pair not in ending]
         for row in begun:
             row.state, row.began_at = Pair.State.ACTIVE, now
-            row.next_due = first_due(local_day(now), every[row.person_id])
+            row.next_due = first_due(to_local_date(now), every[row.person_id])
             if row.covers and row.covers.next_due and row.first_on:
                 row.next_due = max(row.covers.next_due, row.first_on)
         for day in {row.next_due for row in begun}:

@@ -16,7 +16,7 @@ from mulin.apps.care.queries.matching import kept_apart
 from mulin.apps.care.rules.people import among
 from mulin.core.gate import Viewer
 from mulin.core.records import way_back
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 
 def wished_at(pair: Pair) -> datetime | None:
@@ -31,9 +31,9 @@ def resume(*, pair: Pair, by: Viewer, now: datetime) -> int:
         row = held(pair)
         side = HELPER if row.end == Pair.End.HELPER else HOME
         need_side(by, row, side)
-        ended_at = way_back.need_in_time(wished_at(row), now)
+        ended_at = way_back.require_undo_window(wished_at(row), now)
         other = row.person if side == HELPER else row.helper.person
-        need(not among(by, other.uuid), _("您是这一对里的一方，另一方愿不愿意，要请同事去问。"))
+        require(not among(by, other.uuid), _("您是这一对里的一方，另一方愿不愿意，要请同事去问。"))
         _make_room(row, ended_at, now)
         row.state, row.end, row.ended_at, row.parted = Pair.State.ACTIVE, "", None, False
         row.save(update_fields=["state", "end", "ended_at", "parted", "extra"])
@@ -53,16 +53,16 @@ def _make_room(row: Pair, ended_at: datetime, now: datetime) -> None:
     helper = Helper.objects.select_for_update(no_key=True).get(pk=row.helper_id)
     here = helper.left_at is None and row.helper.person.left_on is None and row.person.left_on is None
     wanted = Assessment.objects.filter(person=row.person_id, ended_at=None).exists()
-    need(here and wanted, _("这中间有一方退出了帮扶，不能撤回。"))
+    require(here and wanted, _("这中间有一方退出了帮扶，不能撤回。"))
     # Clear this pair's own parting first, or the next check would count it as keeping the two apart.
     Pair.objects.filter(pk=row.pk).update(parted=False)
-    need((str(helper.uuid), row.person_id) not in kept_apart([row.person_id]), _("这两位已经分开了。"))
+    require((str(helper.uuid), row.person_id) not in kept_apart([row.person_id]), _("这两位已经分开了。"))
     others = Pair.objects.filter(person=row.person_id, state__in=OPEN)
-    need(not others.filter(began_at__gte=ended_at).exists(), _("这一户已经有别人接手了，不能撤回。"))
+    require(not others.filter(began_at__gte=ended_at).exists(), _("这一户已经有别人接手了，不能撤回。"))
     running = helper.pairs.filter(state=Pair.State.ACTIVE)
     if running.count() >= helper.capacity:
         stood_in = row.last_on and not running.filter(began_at__gte=ended_at).exists()
-        need(stood_in, _("帮扶人已经接了别的人家，户数满了，不能撤回。"))
+        require(stood_in, _("帮扶人已经接了别的人家，户数满了，不能撤回。"))
         row.extra, helper.capacity = True, helper.capacity + 1  # the end had taken her extra household away
         helper.save(update_fields=["capacity"])
     successors = Q(made_at__gte=ended_at, covers=row.covers_id) | Q(helper=helper)

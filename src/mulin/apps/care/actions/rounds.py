@@ -11,16 +11,16 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions.needing import VERB
 from mulin.apps.care.models import Round, Stop
-from mulin.core.access.grid_workers import list_candidates
+from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.places.actions import clean_name
-from mulin.core.places.normal import as_walked
-from mulin.core.places.permission import need_at
-from mulin.core.places.queries import community_path
+from mulin.core.places.actions import clean_place_name
+from mulin.core.places.normal import build_natural_sort_key
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day, midnight
-from mulin.core.refusals import need
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.refusals import require
 
 LONGEST_TITLE = 40
 MOST_STOPS = 1000  # of one community; each is a task
@@ -28,10 +28,10 @@ LONGEST = timedelta(days=366)
 
 
 def _check_terms(home: str, due_on: date, handler: str, by: Viewer, now: datetime) -> None:
-    today = local_day(now)
-    need(today <= due_on <= today + LONGEST, _("完成期限要在今天到一年以内。"))
-    is_known = handler in {"", by.ref} or handler in list_candidates([home], today)[home]
-    need(is_known, _("这位同事现在不在这个社区工作，请另选一位。"))
+    today = to_local_date(now)
+    require(today <= due_on <= today + LONGEST, _("完成期限要在今天到一年以内。"))
+    is_known = handler in {"", by.ref} or handler in list_grid_worker_candidates([home], today)[home]
+    require(is_known, _("这位同事现在不在这个社区工作，请另选一位。"))
 
 
 def start_rounds(
@@ -47,16 +47,16 @@ def start_rounds(
 ) -> list[Round]:
     """Create one visiting round for each community that the people live in, with its stops in walking order."""
     homes = defaultdict[str, list[Person]](list)
-    for person in sorted(set(people), key=lambda one: (as_walked(one.place_path), one.name_key, one.pk)):
-        need_at(by, VERB, person.place_path)
+    for person in sorted(set(people), key=lambda one: (build_natural_sort_key(one.place_path), one.name_key, one.pk)):
+        require_permission_at(by, VERB, person.place_path)
         if person.left_on is None:
-            homes[community_path(person.place_path)].append(person)
-    need(kind in Round.Kind.values and homes, _("名单里没有在住的居民。"))
+            homes[get_community_path(person.place_path)].append(person)
+    require(kind in Round.Kind.values and homes, _("名单里没有在住的居民。"))
     too_many = _("一个社区一次最多 %(n)s 人，请按网格或楼栋分几次安排。") % {"n": MOST_STOPS}
-    need(max(map(len, homes.values())) <= MOST_STOPS, too_many)
-    known = {"kind": kind, "title": clean_name(title, LONGEST_TITLE), "due_on": due_on, "handler": handler}
+    require(max(map(len, homes.values())) <= MOST_STOPS, too_many)
+    known = {"kind": kind, "title": clean_place_name(title, LONGEST_TITLE), "due_on": due_on, "handler": handler}
     with transaction.atomic():
-        if earlier := idempotency.claim(key, now=now):
+        if earlier := idempotency.claim_form_token(key, now=now):
             first = Round.objects.filter(uuid=earlier).first()
             return [first] if first else []
         made = []
@@ -64,26 +64,28 @@ def start_rounds(
             _check_terms(home, due_on, handler, by, now)
             made.append(Round.objects.create(place_path=home, made_at=now, made_by=by.ref, **known))
             Stop.objects.bulk_create(Stop(round=made[-1], person=person) for person in some)
-        idempotency.settle(key, str(made[0].uuid))
+        idempotency.store_form_token_result(key, str(made[0].uuid))
     return made
 
 
 def edit_round(*, round_: Round, title: str, due_on: date, handler: str, by: Viewer, now: datetime) -> None:
     """Change a round's title, deadline and assignee; a deadline already past may be left unchanged."""
-    need_at(by, VERB, round_.place_path)
-    _check_terms(round_.place_path, local_day(now) if due_on == round_.due_on else due_on, handler, by, now)
-    Round.objects.filter(pk=round_.pk).update(title=clean_name(title, LONGEST_TITLE), due_on=due_on, handler=handler)
+    require_permission_at(by, VERB, round_.place_path)
+    _check_terms(round_.place_path, to_local_date(now) if due_on == round_.due_on else due_on, handler, by, now)
+    Round.objects.filter(pk=round_.pk).update(
+        title=clean_place_name(title, LONGEST_TITLE), due_on=due_on, handler=handler
+    )
 
 
 def note_stops(*, stops: Sequence[Stop], outcome: str, by: Viewer, now: datetime, day: date | None = None) -> None:
     """Record the outcome of a round's stops, today or on an earlier `day`; an empty outcome clears it."""
-    today = local_day(now)
+    today = to_local_date(now)
     for stop in stops:
-        need_at(by, VERB, stop.round.place_path)
+        require_permission_at(by, VERB, stop.round.place_path)
         pairing = stop.round.kind == Round.Kind.PAIRING
-        need(outcome in (("", Stop.Outcome.SKIPPED) if pairing else ("", *Stop.Outcome.values)), _("请选择结果。"))
-        need(local_day(stop.round.made_at) <= (day or today) <= today, _("日期要在建名单那天到今天之间。"))
-    at = now if day in {None, today} else midnight(day or today) + timedelta(hours=12)
+        require(outcome in (("", Stop.Outcome.SKIPPED) if pairing else ("", *Stop.Outcome.values)), _("请选择结果。"))
+        require(to_local_date(stop.round.made_at) <= (day or today) <= today, _("日期要在建名单那天到今天之间。"))
+    at = now if day in {None, today} else start_of_day(day or today) + timedelta(hours=12)
     rows = Stop.objects.filter(pk__in=[stop.pk for stop in stops])
     if outcome:  # a page that was open for long must not undo a colleague's success
         rows = rows.exclude(outcome=Stop.Outcome.REACHED)
@@ -92,12 +94,12 @@ def note_stops(*, stops: Sequence[Stop], outcome: str, by: Viewer, now: datetime
 
 def close_round(*, round_: Round, closed: bool, by: Viewer, now: datetime) -> None:
     """Close a round even though some stops are open, or reopen it."""
-    need_at(by, VERB, round_.place_path)
+    require_permission_at(by, VERB, round_.place_path)
     Round.objects.filter(pk=round_.pk).update(closed_at=now if closed else None)
 
 
 def remove_round(*, round_: Round, by: Viewer) -> None:
     """Delete a round that was created by mistake; one with results can only be closed."""
-    need_at(by, VERB, round_.place_path)
-    need(not round_.stops.exclude(outcome="").exists(), _("已经登记过结果，不能删除。可以提前结束。"))
+    require_permission_at(by, VERB, round_.place_path)
+    require(not round_.stops.exclude(outcome="").exists(), _("已经登记过结果，不能删除。可以提前结束。"))
     Round.objects.filter(pk=round_.pk).delete()

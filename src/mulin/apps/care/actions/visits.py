@@ -17,12 +17,12 @@ from mulin.apps.care.queries.due import paused
 from mulin.apps.care.rules.codes import NEEDS, NOT_MET, OUTCOMES
 from mulin.apps.care.rules.due import FIRST_DAYS, first_due, next_due
 from mulin.apps.care.rules.people import among, identity
-from mulin.core.events import HelpConfirmed, HelpGiven, HelpReviewed, VisitDenied, publish
+from mulin.core.events import HelpConfirmed, HelpGiven, HelpReviewed, VisitDenied, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import availability
-from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked, locked_or_404
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.locking import lock_row, lock_row_or_404
+from mulin.core.refusals import Refusal, require
 
 CONFIRM = "care.confirm"
 SHORTEST, LONGEST, AHEAD = timedelta(minutes=10), timedelta(hours=8), timedelta(days=92)
@@ -38,13 +38,13 @@ def plan(*, pair: Pair, starts_at: datetime, minutes: int, service: str, by: Vie
     with transaction.atomic():
         row = held(pair)
         need_side(by, row, HELPER)
-        need(row.state == Pair.State.ACTIVE, _("这一对现在没有在结对。"))
-        need(not paused().filter(person=row.person_id).exists(), _("这一户的走访暂停着，社区恢复以后再约。"))
-        need(now < starts_at <= now + AHEAD, _("走访要事先约好：时间要在以后，三个月以内。"))
-        need(SHORTEST <= ends_at - starts_at <= LONGEST, _("一次走访在十分钟到八小时之间。"))
-        need(service in NEEDS, _("请选去做什么。"))
-        need(row.includes(local_day(starts_at)), _("那一天不在替班的日子里。"))
-        availability.need_free([availability.Span(row.helper.person_id, starts_at, ends_at)])
+        require(row.state == Pair.State.ACTIVE, _("这一对现在没有在结对。"))
+        require(not paused().filter(person=row.person_id).exists(), _("这一户的走访暂停着，社区恢复以后再约。"))
+        require(now < starts_at <= now + AHEAD, _("走访要事先约好：时间要在以后，三个月以内。"))
+        require(SHORTEST <= ends_at - starts_at <= LONGEST, _("一次走访在十分钟到八小时之间。"))
+        require(service in NEEDS, _("请选去做什么。"))
+        require(row.includes(to_local_date(starts_at)), _("那一天不在替班的日子里。"))
+        availability.require_helpers_available([availability.BusyPeriod(row.helper.person_id, starts_at, ends_at)])
         visit = Visit.objects.create(
             pair=row,
             service=service,
@@ -58,7 +58,7 @@ def plan(*, pair: Pair, starts_at: datetime, minutes: int, service: str, by: Vie
 
 
 def _held(visit: Visit, by: Viewer) -> Visit:
-    row = locked_or_404(Visit, "pair__helper__person", "pair__person", pk=visit.pk)
+    row = lock_row_or_404(Visit, "pair__helper__person", "pair__person", pk=visit.pk)
     need_side(by, row.pair, HELPER)
     return row
 
@@ -67,12 +67,12 @@ def begin(*, visit: Visit, how: str, by: Viewer, now: datetime) -> Visit:
     """Record a helper's arrival, by the code at the door or by a worker whom the helper telephoned."""
     with transaction.atomic():
         row = _held(visit, by)
-        need(row.state == State.PLANNED, _("这次走访已经开始过，或者取消了。"))
-        need(row.pair.state == Pair.State.ACTIVE, _("这一对现在没有在结对。"))
-        need(local_day(now) == local_day(row.starts_at), _("这次走访约的不是今天。"))
-        need(how == Visit.How.CODE or not among(by, row.pair.helper.person.uuid), _("自己去的，要请别人来记。"))
+        require(row.state == State.PLANNED, _("这次走访已经开始过，或者取消了。"))
+        require(row.pair.state == Pair.State.ACTIVE, _("这一对现在没有在结对。"))
+        require(to_local_date(now) == to_local_date(row.starts_at), _("这次走访约的不是今天。"))
+        require(how == Visit.How.CODE or not among(by, row.pair.helper.person.uuid), _("自己去的，要请别人来记。"))
         elsewhere = Visit.objects.filter(pair__helper=row.pair.helper, state=State.BEGUN).exists()
-        need(not elsewhere, _("帮扶人还在另一户。先记下那边走了。"))
+        require(not elsewhere, _("帮扶人还在另一户。先记下那边走了。"))
         row.state, row.how, row.began_at, row.began_by = State.BEGUN, how, now, identity(by)
         row.save(update_fields=["state", "how", "began_at", "began_by"])
         notices.outdated([row], now)
@@ -83,10 +83,10 @@ def end(*, visit: Visit, outcome: str, by: Viewer, now: datetime) -> Visit:
     """Record a helper's departure with a coded outcome; the next visit's due date counts from now."""
     with transaction.atomic():
         row = _held(visit, by)
-        need(row.state != State.CANCELLED, _("这次走访已经取消了，不用再记。"))
-        need(row.state == State.BEGUN and row.began_at, _("先记下到了，才能记走了。"))
-        need(row.began_at and now >= row.began_at, _("走的时间比到的时间还早，请检查。"))
-        need(
+        require(row.state != State.CANCELLED, _("这次走访已经取消了，不用再记。"))
+        require(row.state == State.BEGUN and row.began_at, _("先记下到了，才能记走了。"))
+        require(row.began_at and now >= row.began_at, _("走的时间比到的时间还早，请检查。"))
+        require(
             row.began_at and now - row.began_at <= FORGOTTEN,
             _("已经过了很久，几点走的说不准了。请告诉社区几点走的，由社工补记。"),
         )
@@ -98,12 +98,12 @@ def end_late(*, visit: Visit, left_at: datetime, outcome: str, by: Viewer, now: 
     """Record afterwards when a helper who never checked out had left; a third person must still confirm."""
     with transaction.atomic():
         row = _held(visit, by)
-        need(not among(by, row.pair.helper.person.uuid), _("自己去的，要请别人来记。"))
+        require(not among(by, row.pair.helper.person.uuid), _("自己去的，要请别人来记。"))
         if row.began_at is None or row.ended_at is not None:
             raise Refusal(_("这次走访已经结束了。"))
-        need(row.began_at < left_at, _("走的时间比到的时间还早，请检查。"))
-        need(left_at <= now, _("还没有到结束的时间，帮完了再记。"))
-        need(left_at - row.began_at <= LONGEST, _("一次走访在十分钟到八小时之间。"))
+        require(row.began_at < left_at, _("走的时间比到的时间还早，请检查。"))
+        require(left_at <= now, _("还没有到结束的时间，帮完了再记。"))
+        require(left_at - row.began_at <= LONGEST, _("一次走访在十分钟到八小时之间。"))
         need_one_door(row, row.pair.helper_id, row.began_at, left_at)
         _ended(row, outcome, left_at, by, now)
     return row
@@ -113,11 +113,11 @@ def need_one_door(row: Visit, helper: int, began: datetime, ended: datetime) -> 
     """Refuse times at which the helper is recorded at another household."""
     others = Visit.objects.filter(pair__helper=helper, state__in=[State.BEGUN, State.ENDED, State.CONFIRMED])
     there = others.filter(began_at__lt=ended).exclude(ended_at__lte=began).exclude(pk=row.pk)
-    need(not there.exists(), _("那个时候帮扶人记着在另一户，请核对。"))
+    require(not there.exists(), _("那个时候帮扶人记着在另一户，请核对。"))
 
 
 def _ended(row: Visit, outcome: str, left_at: datetime, by: Viewer, now: datetime) -> None:
-    need(outcome in OUTCOMES, _("请选今天怎么样。"))
+    require(outcome in OUTCOMES, _("请选今天怎么样。"))
     row.state, row.outcome = State.CANCELLED if outcome == NOT_MET else State.ENDED, outcome
     row.ended_at, row.recorder = left_at, identity(by)
     row.save(update_fields=["state", "outcome", "ended_at", "recorder"])
@@ -132,9 +132,9 @@ def reckon_due(pair: Pair, now: datetime) -> None:
     every = stands.every if stands else FIRST_DAYS
     had = Visit.objects.filter(pair__person=pair.person_id, ended_at__isnull=False).exclude(state=State.DENIED)
     last = had.order_by("ended_at").last()
-    due = first_due(local_day(pair.began_at or now), every)
+    due = first_due(to_local_date(pair.began_at or now), every)
     if last and last.ended_at:
-        due = next_due(local_day(last.ended_at), every, last.outcome)
+        due = next_due(to_local_date(last.ended_at), every, last.outcome)
     Pair.objects.filter(pk=pair.pk, state=Pair.State.ACTIVE).update(next_due=due)
 
 
@@ -172,7 +172,7 @@ def cancel(*, visit: Visit, by: Viewer, now: datetime) -> None:
     """Cancel a planned or begun visit; the pair's due date does not change."""
     with transaction.atomic():
         row = _held(visit, by)
-        need(row.state in {State.PLANNED, State.BEGUN}, _("这次走访已经结束了。"))
+        require(row.state in {State.PLANNED, State.BEGUN}, _("这次走访已经结束了。"))
         row.state = State.CANCELLED
         row.save(update_fields=["state"])
         notices.cancelled(row, by, now)
@@ -194,14 +194,14 @@ def confirm(*, visit: Visit, happened: bool, by: Viewer, now: datetime) -> Visit
     A visit that was confirmed, by a signature for example, can still be denied.
     """
     with transaction.atomic():
-        row = locked(Visit, "pair__helper__person", "pair__person", pk=visit.pk)
+        row = lock_row(Visit, "pair__helper__person", "pair__person", pk=visit.pk)
         own = row is not None and bool(by.person) and by.person == str(row.pair.person.uuid)
         if row is None or not (own or by.can(CONFIRM, row.pair.person.place_path)):
             raise Http404
         denied_later = row.state == State.CONFIRMED and not happened
-        need(row.state == State.ENDED or denied_later, _("这次走访不在等核实。"))
+        require(row.state == State.ENDED or denied_later, _("这次走访不在等核实。"))
         vouched = (row.recorder, row.began_by) if happened else ()  # whoever hears a denial may write it down
-        need(
+        require(
             not among(by, row.pair.helper.person.uuid, *vouched),
             _("去的人、记下来的人，不能自己核实。请换一个人来问。"),
         )
@@ -210,17 +210,17 @@ def confirm(*, visit: Visit, happened: bool, by: Viewer, now: datetime) -> Visit
             row.confirmer, row.confirmed_at = identity(by), now
         row.save(update_fields=["state", "confirmer", "confirmed_at"])
         if happened:
-            publish(HelpConfirmed((told(row),), now))
+            publish_event(HelpConfirmed((told(row),), now))
         else:
             _denied(row, now)
             notices.denied(row, now)
-            publish(VisitDenied(str(row.uuid), now))
+            publish_event(VisitDenied(str(row.uuid), now))
     return row
 
 
 def _denied(row: Visit, now: datetime) -> None:
     """Make the pair's next visit due today at the latest, and create a follow-up on the denial."""
-    today = local_day(now)
+    today = to_local_date(now)
     Pair.objects.filter(pk=row.pair_id, next_due__gt=today).update(next_due=today)
     follow_ups.start(FollowUp.Kind.DENIED, row.pair, now, row)
 

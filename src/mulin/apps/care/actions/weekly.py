@@ -20,13 +20,13 @@ from mulin.apps.care.queries.due import paused
 from mulin.apps.care.rules.codes import NEEDS, NOT_MET, OUTCOMES
 from mulin.apps.care.rules.due import next_due
 from mulin.apps.care.rules.people import identity
-from mulin.core.events import HelpConfirmed, publish
+from mulin.core.events import HelpConfirmed, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import availability
-from mulin.core.places.permission import need_at
-from mulin.core.records.days import local_day
-from mulin.core.records.locking import save_locked
-from mulin.core.refusals import need
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.days import to_local_date
+from mulin.core.records.locking import bulk_save_locked_rows
+from mulin.core.refusals import require
 
 State = Visit.State
 HOUR = timedelta(hours=1)
@@ -72,10 +72,10 @@ def _overlap(spans: Sequence[tuple[datetime, datetime]]) -> bool:
 def plan_many(*, agreed: Sequence[Agreed], by: Viewer, now: datetime) -> list[Visit]:
     """Plan a week's one-hour visits, skipping pairs that have since ended, paused or been planned."""
     for one in agreed:
-        need_at(by, VERB, one.pair.person.place_path)
-        need(now < one.starts_at <= now + AHEAD, _("走访要事先约好：时间要在以后，三个月以内。"))
-        need(one.service in NEEDS, _("请选去做什么。"))
-        need(one.pair.includes(local_day(one.starts_at)), _("那一天不在替班的日子里。"))
+        require_permission_at(by, VERB, one.pair.person.place_path)
+        require(now < one.starts_at <= now + AHEAD, _("走访要事先约好：时间要在以后，三个月以内。"))
+        require(one.service in NEEDS, _("请选去做什么。"))
+        require(one.pair.includes(to_local_date(one.starts_at)), _("那一天不在替班的日子里。"))
     with transaction.atomic():
         held = Pair.objects.select_for_update().filter(pk__in=[one.pair.pk for one in agreed]).order_by("pk")
         going = {key for key, state in held.values_list("pk", "state") if state == Pair.State.ACTIVE}
@@ -83,8 +83,8 @@ def plan_many(*, agreed: Sequence[Agreed], by: Viewer, now: datetime) -> list[Vi
         going -= set(running.values_list("pair", flat=True))
         away = set(paused().values_list("person", flat=True))
         wanted = [one for one in agreed if one.pair.pk in going and one.pair.person_id not in away]
-        availability.need_free(
-            [availability.Span(one.pair.helper.person_id, one.starts_at, one.starts_at + HOUR) for one in wanted]
+        availability.require_helpers_available(
+            [availability.BusyPeriod(one.pair.helper.person_id, one.starts_at, one.starts_at + HOUR) for one in wanted]
         )
         made = Visit.objects.bulk_create(
             Visit(
@@ -114,11 +114,11 @@ def type_in(*, slips: Sequence[Slip], by: Viewer, now: datetime) -> int:
         people = {row.pair.person_id for row, _slip in fresh}
         every = dict(Assessment.objects.filter(person__in=people, ended_at=None).values_list("person", "every"))
         for row, slip in fresh:
-            need_at(by, VERB, row.pair.person.place_path)
+            require_permission_at(by, VERB, row.pair.person.place_path)
             _check(row, slip, by, now)
             _write(row, slip, identity(by), now)
         _check_doors(fresh)
-        save_locked([row for row, _slip in fresh], WRITTEN)
+        bulk_save_locked_rows([row for row, _slip in fresh], WRITTEN)
         notices.outdated([row for row, _slip in fresh], now)
         due: dict[int, date] = {}
         had = Visit.objects.filter(pair__person__in=people).exclude(state=State.DENIED)
@@ -126,13 +126,13 @@ def type_in(*, slips: Sequence[Slip], by: Viewer, now: datetime) -> int:
         for row, _slip in fresh:
             follow_ups.after(row, now)
             if row.ended_at == latest[row.pair.person_id]:  # a slip may come in after that of a later visit
-                day = local_day(row.ended_at or now)
+                day = to_local_date(row.ended_at or now)
                 due[row.pair_id] = next_due(day, every.get(row.pair.person_id, 7), row.outcome)
         for day in set(due.values()):
             pairs = [key for key, its_day in due.items() if its_day == day]
             Pair.objects.filter(pk__in=pairs, state=Pair.State.ACTIVE).update(next_due=day)
         counting = [told(row) for row, _slip in fresh if row.state == State.CONFIRMED]
-        publish(HelpConfirmed(tuple(counting), now))
+        publish_event(HelpConfirmed(tuple(counting), now))
     return len(counting)
 
 
@@ -145,14 +145,16 @@ def _held(keys: Sequence[int]) -> list[Visit]:
 
 def _check(row: Visit, slip: Slip, by: Viewer, now: datetime) -> None:
     name = {"name": row.pair.person.name}
-    need(slip.outcome in OUTCOMES, _("请选今天怎么样。"))
-    need(slip.began <= slip.ended, _("%(name)s：走的时间比到的时间还早，请看看回条。") % name)
-    need(slip.ended <= now, _("%(name)s：走的时间还没有到。") % name)
-    need(slip.ended - slip.began <= FORGOTTEN, _("%(name)s：一次走访没有这么长，请看看回条。") % name)
-    need(local_day(slip.began) == local_day(row.starts_at), _("%(name)s：回条上的日子不是约好的那天。") % name)
+    require(slip.outcome in OUTCOMES, _("请选今天怎么样。"))
+    require(slip.began <= slip.ended, _("%(name)s：走的时间比到的时间还早，请看看回条。") % name)
+    require(slip.ended <= now, _("%(name)s：走的时间还没有到。") % name)
+    require(slip.ended - slip.began <= FORGOTTEN, _("%(name)s：一次走访没有这么长，请看看回条。") % name)
+    require(
+        to_local_date(slip.began) == to_local_date(row.starts_at), _("%(name)s：回条上的日子不是约好的那天。") % name
+    )
     paired = row.pair.ended_at is None or slip.began < row.pair.ended_at
-    need(paired, _("%(name)s：那个时候已经不结对了，请看看回条上的时间。") % name)
-    need(identity(by) != str(row.pair.helper.person.uuid), _("自己去的，要请别人来记。"))
+    require(paired, _("%(name)s：那个时候已经不结对了，请看看回条上的时间。") % name)
+    require(identity(by) != str(row.pair.helper.person.uuid), _("自己去的，要请别人来记。"))
 
 
 def _write(row: Visit, slip: Slip, recorder: str, now: datetime) -> None:
@@ -180,4 +182,4 @@ def _check_doors(fresh: Sequence[tuple[Visit, Slip]]) -> None:
     for helper, began, ended in over.filter(ended_at__gt=since).values_list("pair__helper", "began_at", "ended_at"):
         if began and ended:
             spans[helper].append((began, ended))
-    need(not any(map(_overlap, spans.values())), _("有一位帮扶人，同一个时间在两户。请看看回条上的时间。"))
+    require(not any(map(_overlap, spans.values())), _("有一位帮扶人，同一个时间在两户。请看看回条上的时间。"))

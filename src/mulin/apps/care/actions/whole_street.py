@@ -15,13 +15,13 @@ from mulin.apps.care.actions.pairing import put_down
 from mulin.apps.care.models import Assessment, Run
 from mulin.apps.care.queries.matching import work_out
 from mulin.core import jobs
-from mulin.core.access.viewers import viewer_by_ref
+from mulin.core.access.viewers import get_viewer_by_ref
 from mulin.core.gate import Viewer
 from mulin.core.jobs.kinds import Text
 from mulin.core.jobs.models import Job, State
-from mulin.core.jobs.work import Work
-from mulin.core.places.permission import need_at
-from mulin.core.records.days import local_day
+from mulin.core.jobs.work import JobRun
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.days import to_local_date
 
 KIND = "care.pair"
 QUICK = 200  # households for which one waits at the page
@@ -35,16 +35,16 @@ def is_long(path: str) -> bool:
 
 def ask(*, path: str, by: Viewer, now: datetime) -> Job:
     """Queue a background job that computes the pairs of a place."""
-    need_at(by, VERB, path)
+    require_permission_at(by, VERB, path)
     with transaction.atomic():
-        return jobs.ask(KIND, by=by, now=now, facts={"path": path, "run": str(uuid4())})
+        return jobs.enqueue_job(KIND, by=by, now=now, facts={"path": path, "run": str(uuid4())})
 
 
-def work_for(work: Work) -> None:
+def work_for(work: JobRun) -> None:
     """Compute a place's pairs and store the proposal, unless this job has stored it already."""
     path, name = work.facts["path"], work.facts["run"]
-    by = viewer_by_ref(work.job.asked_by, today=local_day(work.now()))
-    need_at(by, VERB, path)
+    by = get_viewer_by_ref(work.job.asked_by, today=to_local_date(work.now()))
+    require_permission_at(by, VERB, path)
     if Run.objects.filter(uuid=name).exists():  # the worker was killed behind its last step
         return
 

@@ -14,14 +14,14 @@ from mulin.apps.care.models import Assessment, Ban, FollowUp, Helper, Pair, Visi
 from mulin.apps.care.rules.people import among, identity
 from mulin.apps.care.typed_days import take_times
 from mulin.core import gate
-from mulin.core.access.actions.wrong_person import note_moved
-from mulin.core.events import HelpMoved, VisitMoved, publish
+from mulin.core.access.actions.wrong_person import record_person_correction
+from mulin.core.events import HelpMoved, VisitMoved, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import availability
 from mulin.core.people.models import Person
-from mulin.core.places.permission import need_at
-from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal, need
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal, require
 
 State = Visit.State
 
@@ -34,30 +34,32 @@ def move_visit(*, visit: Visit, helper: Person, person: Person, by: Viewer, now:
     """
     with transaction.atomic():
         row = Visit.objects.select_for_update().get(pk=visit.pk)
-        gate.need(by, VERB, row)
-        need_at(by, VERB, person.place_path)
+        gate.require_permission(by, VERB, row)
+        require_permission_at(by, VERB, person.place_path)
         was = row.pair
-        need((was.helper.person, was.person) != (helper, person), _("记的就是这两位。"))
-        need(helper != person, _("帮忙的人和被帮的人不能是同一位。"))
+        require((was.helper.person, was.person) != (helper, person), _("记的就是这两位。"))
+        require(helper != person, _("帮忙的人和被帮的人不能是同一位。"))
         own = among(by, helper.uuid, person.uuid, was.person.uuid, was.helper.person.uuid)
-        need(not own, _("这件事和您自己有关，要请同事来办。"))
-        need(row.state == State.PLANNED or row.ended_at, _("这次走访取消了，或者还没有记走了，现在不能改人。"))
+        require(not own, _("这件事和您自己有关，要请同事来办。"))
+        require(row.state == State.PLANNED or row.ended_at, _("这次走访取消了，或者还没有记走了，现在不能改人。"))
         right = _pair(row, helper, person, now)
         if row.began_at and row.ended_at:
             need_one_door(row, right.helper_id, row.began_at, row.ended_at)
-            publish(VisitMoved(str(row.uuid), by.ref, identity(by), now))
+            publish_event(VisitMoved(str(row.uuid), by.ref, identity(by), now))
             notices.outdated([row], now)
             notices.moved(row, now)
             _move_past(row, right, identity(by), now)
         else:
-            availability.need_free([availability.Span(helper.pk, row.starts_at, row.ends_at)], instead_of=str(row.uuid))
+            availability.require_helpers_available(
+                [availability.BusyPeriod(helper.pk, row.starts_at, row.ends_at)], instead_of=str(row.uuid)
+            )
             notices.cancelled(row, by, now)
             row.pair = right
             row.save(update_fields=["pair"])
             notices.planned([row] if row.starts_at > now else [], by, now)
         for old, new in ((was.helper.person, helper), (was.person, person)):
             if old != new:
-                note_moved(what="visit", was=old, right=new, path=person.place_path, by=by, now=now)
+                record_person_correction(what="visit", was=old, right=new, path=person.place_path, by=by, now=now)
     return row
 
 
@@ -67,7 +69,7 @@ def on_help_moved(event: HelpMoved) -> None:
     if row is not None and row.ended_at and event.times:
         take_times(row, event.times, event.by, event.at)
     elif row is not None and row.began_at and row.ended_at:
-        need(event.served, _("这是一次上门走访，请写上去的是谁家。"))
+        require(event.served, _("这是一次上门走访，请写上去的是谁家。"))
         right = _pair(row, Person.objects.get(uuid=event.helper), Person.objects.get(uuid=event.served), event.at)
         need_one_door(row, right.helper_id, row.began_at, row.ended_at)
         _move_past(row, right, event.recorder, event.at)
@@ -78,21 +80,21 @@ def _pair(row: Visit, helper: Person, person: Person, now: datetime) -> Pair:
 
     A pair created here has already ended, so that it gives the helper no access.
     """
-    day = local_day(row.starts_at)
+    day = to_local_date(row.starts_at)
     for one in (helper, person):
-        need(one.left_on is None or day <= one.left_on, _("%(name)s那时已经不在这里住了。") % {"name": one.name})
+        require(one.left_on is None or day <= one.left_on, _("%(name)s那时已经不在这里住了。") % {"name": one.name})
     theirs = Pair.objects.filter(helper__person=helper, person=person, began_at__isnull=False)
     found = theirs.order_by("state", "-pk").first()  # an active one first
     if row.state == State.PLANNED:
-        need(found and found.state == Pair.State.ACTIVE and found.includes(day), _("这一对现在没有在结对。"))
+        require(found and found.state == Pair.State.ACTIVE and found.includes(day), _("这一对现在没有在结对。"))
     if found is not None:
         return found
     helps = Helper.objects.filter(person=helper).first()
     if helps is None:
         raise Refusal(_("%(name)s还不是帮扶人，请先登记。") % {"name": helper.name})
     agreed = Assessment.objects.filter(person=person, ended_at=None).exists()
-    need(agreed, _("%(name)s还没有登记需要帮扶。请先问过本人，登记了再改。") % {"name": person.name})
-    need(not Ban.objects.filter(helper=helps, person=person).exists(), _("这两位已经分开了。"))
+    require(agreed, _("%(name)s还没有登记需要帮扶。请先问过本人，登记了再改。") % {"name": person.name})
+    require(not Ban.objects.filter(helper=helps, person=person).exists(), _("这两位已经分开了。"))
     return Pair.objects.create(
         helper=helps,
         person=person,

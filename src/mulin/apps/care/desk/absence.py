@@ -19,8 +19,8 @@ from mulin.apps.care.models import OPEN, Helper, Pair
 from mulin.apps.care.queries.proposals import minutes
 from mulin.apps.care.queries.stand_ins import Candidate, candidates
 from mulin.core import gate
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.core.workbench import Action, serve_action
 
@@ -30,7 +30,7 @@ ROWS = 12
 def build_absence_actions(request: Request, helper: Helper) -> dict[str, Action]:
     """Build the staff actions that record and cancel a helper's absence."""
     by, now = request.viewer, timezone.now()
-    days = {"first_on": helper.away_from or local_day(now), "last_on": helper.away_until}
+    days = {"first_on": helper.away_from or to_local_date(now), "last_on": helper.away_until}
     return {
         "away": Action(
             _("修改请假") if helper.away_until else _("登记请假"),
@@ -50,11 +50,11 @@ def build_absence_actions(request: Request, helper: Helper) -> dict[str, Action]
     }
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def away(request: Request, uuid: UUID) -> HttpResponse:
     """Let staff record or cancel the absence that a helper reported."""
-    helper = gate.get(Helper.objects.select_related("person"), request.viewer, "read", person__uuid=uuid)
-    gate.need(request.viewer, VERB, helper)
+    helper = gate.get_visible_or_404(Helper.objects.select_related("person"), request.viewer, "read", person__uuid=uuid)
+    gate.require_permission(request.viewer, VERB, helper)
     name = "back" if request.POST.get("do") == "back" else "away"
     return serve_action(
         request, build_person_subject(helper.person), build_absence_actions(request, helper)[name], name
@@ -68,12 +68,14 @@ def _describe(one: Candidate) -> str:
     )
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def stand_in(request: Request, uuid: UUID) -> HttpResponse:
     """Offer the possible stand-ins for a pair, nearest first; redirect to the stand-in's pair once one is asked."""
     viewer, now = request.viewer, timezone.now()
-    pair = gate.get(Pair.objects.select_related("person__place", "helper__person"), viewer, "read", uuid=uuid)
-    gate.need(viewer, VERB, pair)
+    pair = gate.get_visible_or_404(
+        Pair.objects.select_related("person__place", "helper__person"), viewer, "read", uuid=uuid
+    )
+    gate.require_permission(viewer, VERB, pair)
     if asked := pair.stand_ins.filter(state__in=OPEN).first():
         return redirect("care:pair", asked.uuid)
     free = candidates(pair, now) if pair.helper.away_until else []

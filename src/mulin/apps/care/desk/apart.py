@@ -17,8 +17,8 @@ from mulin.apps.care.desk.subjects import build_person_subject, build_subject
 from mulin.apps.care.forms.needing import ApartForm, ApartFromForm
 from mulin.apps.care.models import Pair
 from mulin.core import gate
-from mulin.core.access.person_lookup import named
-from mulin.core.pages import Request, page
+from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
 from mulin.core.workbench import Action, serve_action
 
@@ -34,12 +34,12 @@ def _build_action(run: Callable[[Any], object], form: type[ApartForm]) -> Action
     )
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def apart(request: Request, uuid: UUID) -> HttpResponse:
     """Let staff ban the two people of a pair from being paired, with a sealed reason."""
     viewer = request.viewer
-    pair = gate.get(Pair.objects.select_related("person", "helper__person"), viewer, "read", uuid=uuid)
-    gate.need(viewer, VERB, pair)
+    pair = gate.get_visible_or_404(Pair.objects.select_related("person", "helper__person"), viewer, "read", uuid=uuid)
+    gate.require_permission(viewer, VERB, pair)
 
     def keep_apart(form: ApartForm) -> str:
         leaving.keep_apart(helper=pair.helper, person=pair.person, by=viewer, now=timezone.now(), **form.cleaned_data)
@@ -48,15 +48,15 @@ def apart(request: Request, uuid: UUID) -> HttpResponse:
     return serve_action(request, build_subject(pair, viewer), _build_action(keep_apart, ApartForm))
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def beforehand(request: Request, uuid: UUID) -> HttpResponse:
     """Let staff ban two people who were never proposed to each other from being paired."""
     viewer = request.viewer
-    row = gate.get(Person.objects.all(), viewer, "read", uuid=uuid)
+    row = gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=uuid)
 
     def keep_apart(form: ApartFromForm) -> None:
         data = form.cleaned_data
-        other = named(form, "name", viewer, door=data["door"])
+        other = resolve_person_field(form, "name", viewer, door=data["door"])
         why = {name: data[name] for name in ("side", "reason")}
         leaving.keep_people_apart(one=row, other=other, by=viewer, now=timezone.now(), **why)
 

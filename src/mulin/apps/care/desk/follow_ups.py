@@ -21,9 +21,9 @@ from mulin.apps.care.desk.subjects import build_subject, log_looks, name_pair
 from mulin.apps.care.forms.visits import DeathForm, LeftForm, PauseForm, PeopleForm, ResultForm
 from mulin.apps.care.models import URGENT, FollowUp, Visit
 from mulin.core import gate
-from mulin.core.access.person_lookup import named
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
+from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, Link, Record, serve_action, serve_record
 
 Result = FollowUp.Result
@@ -49,7 +49,7 @@ def _save_result(request: Request, row: FollowUp, now: datetime, form: ResultFor
 
 
 def _build_actions(request: Request, row: FollowUp, now: datetime) -> dict[str, Action]:
-    by, today, visit = request.viewer, local_day(now), row.visit
+    by, today, visit = request.viewer, to_local_date(now), row.visit
     free = not follow_ups.involved(row, by)
     is_open, pair_url = free and row.done_at is None, reverse("care:pair", args=[row.pair.uuid])
 
@@ -125,12 +125,12 @@ def _build_actions(request: Request, row: FollowUp, now: datetime) -> dict[str, 
     }
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def follow_up(request: Request, uuid: UUID) -> HttpResponse:
     """Show a follow-up: its cause, its assignee, whom to telephone, and what was done."""
     viewer, now = request.viewer, timezone.now()
     rows = FollowUp.objects.select_related("pair__person__place", "pair__helper__person__place", "visit", "owner")
-    row = gate.get(rows, viewer, "read", uuid=uuid)
+    row = gate.get_visible_or_404(rows, viewer, "read", uuid=uuid)
     pair = row.pair
 
     def build_context() -> dict[str, Any]:
@@ -158,17 +158,17 @@ def follow_up(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, record, _build_actions(request, row, now), next_step="finish", links=links)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def wrong_person(request: Request, uuid: UUID) -> HttpResponse:
     """Let staff reassign a visit to the right resident or helper."""
     viewer, now = request.viewer, timezone.now()
     rows = Visit.objects.select_related("pair__person__place", "pair__helper__person")
-    row = gate.get(rows, viewer, "read", uuid=uuid)
-    gate.need(viewer, VERB, row)
+    row = gate.get_visible_or_404(rows, viewer, "read", uuid=uuid)
+    gate.require_permission(viewer, VERB, row)
 
     def move(form: PeopleForm) -> str:
-        person = named(form, "person", viewer) if form.cleaned_data["person"] else row.pair.person
-        helper = named(form, "helper", viewer) if form.cleaned_data["helper"] else row.pair.helper.person
+        person = resolve_person_field(form, "person", viewer) if form.cleaned_data["person"] else row.pair.person
+        helper = resolve_person_field(form, "helper", viewer) if form.cleaned_data["helper"] else row.pair.helper.person
         moved = move_visit(visit=row, helper=helper, person=person, by=viewer, now=now)
         return reverse("care:pair", args=[moved.pair.uuid])
 

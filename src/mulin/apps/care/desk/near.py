@@ -27,14 +27,15 @@ from mulin.apps.care.queries.pairs import needs_of
 from mulin.apps.care.rules.codes import NEEDS, TIPS, told
 from mulin.apps.care.table import ask_table, contact_table
 from mulin.core import gate
-from mulin.core.access.naming import names
-from mulin.core.exports import NOBODY, Disclosure, uuids_in
-from mulin.core.pages import Request, page
+from mulin.core.access.naming import get_public_actor_names
+from mulin.core.exports import NOBODY, Disclosure, iter_column_uuids
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
-from mulin.core.places.queries import communities, communities_for
-from mulin.core.submit import press
+from mulin.core.places.queries import list_communities, list_permitted_communities
+from mulin.core.submit import refusal_as_message
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Cell,
     ChoiceFilter,
     Column,
@@ -44,7 +45,6 @@ from mulin.core.workbench import (
     Listing,
     Record,
     SearchFilter,
-    Subject,
     TimelineItem,
     serve_action,
     serve_list,
@@ -55,7 +55,7 @@ ROWS = 20
 CONTACTS = gettext_lazy("公示联系人")
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def contacts(request: Request) -> HttpResponse:
     """List the current household contacts in the viewer's places, with a form to appoint another."""
     viewer, now = request.viewer, timezone.now()
@@ -71,7 +71,7 @@ def contacts(request: Request) -> HttpResponse:
     action = Action(
         _("新增联系人"),
         add,
-        partial(ContactForm, communities=communities_for(viewer, VERB)),
+        partial(ContactForm, communities=list_permitted_communities(viewer, VERB)),
         note=_("姓名和电话在“有事找谁”公开，也印在门卡上。"),
         icon="plus",
     )
@@ -103,22 +103,22 @@ def contacts(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def end_contact(request: Request, uuid: UUID) -> HttpResponse:
     """Let staff end a contact's appointment, or delete only the contact's photo."""
     by, now = request.viewer, timezone.now()
-    row = gate.get(Contact.objects.select_related("photo"), by, "read", uuid=uuid)
-    gate.need(by, VERB, row)
+    row = gate.get_visible_or_404(Contact.objects.select_related("photo"), by, "read", uuid=uuid)
+    gate.require_permission(by, VERB, row)
     if "photo" in {request.POST.get("only"), request.GET.get("only")}:
         label, run, note = _("删除照片"), actions.drop_photo, _("照片连文件一起删掉，找不回来。")
     else:
         label, run, note = _("取消公示"), actions.end_contact, _("居民不再看到这位联系人，照片一并删除，不能撤回。")
     url = reverse("care:contacts")
     action = Action(label, lambda _form: run(contact=row, by=by, now=now), note=note)
-    return serve_action(request, Subject(title=row.name, url=url, parent=Link(CONTACTS, url)), action)
+    return serve_action(request, ActionSubject(title=row.name, url=url, parent=Link(CONTACTS, url)), action)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def asks(request: Request) -> HttpResponse:
     """List the residents waiting to be contacted; their waiting time feeds a public indicator."""
     viewer, now = request.viewer, timezone.now()
@@ -144,7 +144,9 @@ def asks(request: Request) -> HttpResponse:
             Column(_("操作"), lambda row: Cell(_("已联系"), post=f"{request.path}?ask={row.uuid}")),
         ],
         export=Export(
-            lambda rows: Disclosure(uuids_in(rows, "person__uuid"), "address", gettext_noop("导出等回音的名单")),
+            lambda rows: Disclosure(
+                iter_column_uuids(rows, "person__uuid"), "address", gettext_noop("导出等回音的名单")
+            ),
             ask_table,
         ),
         empty=_("没有待回电的居民"),
@@ -153,19 +155,19 @@ def asks(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@page(verb=VERB, get=False, post=True)
+@declare_page_access(verb=VERB, get=False, post=True)
 def ask_for(request: Request, uuid: UUID, contact: UUID) -> HttpResponse:
     """Record that a resident asked at the counter for a contact to get in touch."""
     viewer = request.viewer
-    person = gate.get(Person.objects.all(), viewer, "read", uuid=uuid)
+    person = gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=uuid)
     row = queries.get_contact(contact, person, viewer)
-    with press(request, messages.WARNING):
+    with refusal_as_message(request, messages.WARNING):
         actions.ask(contact=row, person=person, by=viewer, now=timezone.now())
         messages.success(request, _("已登记，一天之内回电。"))
     return redirect("care:person", uuid)
 
 
-@page(verb=emergency.EMERGENCY, post=True)
+@declare_page_access(verb=emergency.EMERGENCY, post=True)
 def glass(request: Request) -> HttpResponse:
     """List emergency accesses, with a form to open one for a resident in danger outside the viewer's place."""
     viewer, now = request.viewer, timezone.now()
@@ -176,7 +178,7 @@ def glass(request: Request) -> HttpResponse:
         return reverse("care:opened", args=[row.uuid])
 
     def name_openers(rows: list[Emergency]) -> list[tuple[Emergency, str]]:
-        known = names(row.opened_by for row in rows)
+        known = get_public_actor_names(row.opened_by for row in rows)
         return [(row, known.get(row.opened_by, "")) for row in rows]
 
     def show_name(line: tuple[Emergency, str]) -> Cell:
@@ -186,7 +188,7 @@ def glass(request: Request) -> HttpResponse:
     action = Action(
         _("调阅一户"),
         open_door,
-        partial(GlassForm, communities=communities()),
+        partial(GlassForm, communities=list_communities()),
         note=_("可以查看一天门牌、电话和注意事项。调阅会记入公开台账，当地的书记要复核。"),
         success="",
         icon="triangle-alert",
@@ -216,11 +218,11 @@ def glass(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@page(verb=emergency.EMERGENCY, post=True)
+@declare_page_access(verb=emergency.EMERGENCY, post=True)
 def opened(request: Request, uuid: UUID) -> HttpResponse:
     """Show the household details that an emergency access opened for a day; a second person reviews it here."""
     viewer, now = request.viewer, timezone.now()
-    row = gate.get(Emergency.objects.select_related("person__place"), viewer, "read", uuid=uuid)
+    row = gate.get_visible_or_404(Emergency.objects.select_related("person__place"), viewer, "read", uuid=uuid)
     parent = Link(_("紧急调阅"), reverse("care:glass"))
 
     def review(_form: object) -> str:
@@ -231,7 +233,10 @@ def opened(request: Request, uuid: UUID) -> HttpResponse:
         helpers, why = helpers_of(row.person), gettext_noop("紧急查看")
         log_looks([row.person], viewer, "care", why)
         log_looks((one.person for one in helpers), viewer, "phone", why)
-        stands, who = needs_of([row.person_id]).get(row.person_id), names([row.opened_by]).get(row.opened_by, "")
+        stands, who = (
+            needs_of([row.person_id]).get(row.person_id),
+            get_public_actor_names([row.opened_by]).get(row.opened_by, ""),
+        )
         history = [TimelineItem(row.seen_at, _("已复核"))] if row.seen_at else []
         return {
             "row": row,

@@ -19,11 +19,11 @@ from mulin.apps.care.queries import near, pairs, week
 from mulin.apps.care.queries.due import why
 from mulin.apps.care.rules.codes import RISKS
 from mulin.apps.care.table import home_table
-from mulin.core.exports import Disclosure, uuids_in
+from mulin.core.exports import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.grid_filters import GridListing
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,
@@ -31,7 +31,7 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
     build_due_cell,
     serve_list,
@@ -93,7 +93,7 @@ def _filter_risks(rows: QuerySet[Any], risks: list[str]) -> QuerySet[Any]:
 
 def _disclose(rows: QuerySet[Any]) -> Disclosure:
     columns = ("person__uuid", "helper__person__uuid") if rows.model is Pair else ("person__uuid",)
-    return Disclosure(uuids_in(rows, *columns), "care", gettext_noop("导出帮扶登记表"))
+    return Disclosure(iter_column_uuids(rows, *columns), "care", gettext_noop("导出帮扶登记表"))
 
 
 def _list_piles(viewer: Viewer, counts: pairs.Counts, now: datetime) -> list[tuple[str, int, str]]:
@@ -107,13 +107,13 @@ def _list_piles(viewer: Viewer, counts: pairs.Counts, now: datetime) -> list[tup
     ]
 
 
-@page(verb=pairs.VERB)
+@declare_page_access(verb=pairs.VERB)
 def desk(request: Request) -> HttpResponse:
     """Show one of the staff lists of pairs, logging access to each listed resident's needs."""
     if sister := {"helpers": rolls.list_helpers, "visits": rolls.list_visits}.get(request.GET.get("list", "")):
         return sister(request)  # they were exported from here before they had pages
     viewer, now = request.viewer, timezone.now()
-    today, which = local_day(now), request.GET.get("show", "")
+    today, which = to_local_date(now), request.GET.get("show", "")
     which, counts = which if which in LISTS else pairs.ALL, pairs.counts(viewer, today)
     numbers = {
         pairs.ALL: counts.active,
@@ -135,7 +135,7 @@ def desk(request: Request) -> HttpResponse:
         rows=pairs.alone(viewer) if which == pairs.ALONE else pairs.listed(viewer, which, today),
         prepare=prepare,
         views=[
-            ListView(label, "?" if name == pairs.ALL else f"?show={name}", numbers.get(name))
+            ListTab(label, "?" if name == pairs.ALL else f"?show={name}", numbers.get(name))
             for name, label in LISTS.items()
             if numbers.get(name) or name not in {pairs.FOUND, pairs.FAR} or name == which
         ],

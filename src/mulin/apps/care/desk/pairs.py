@@ -30,10 +30,10 @@ from mulin.apps.care.queries.pairs import RUNNING, VERB, needs_of
 from mulin.apps.care.rules.codes import NEEDS, TIPS, told
 from mulin.apps.care.views.doing import do, say_planned
 from mulin.core import gate
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.records import way_back
-from mulin.core.records.days import local_day
-from mulin.core.submit import press
+from mulin.core.records.days import to_local_date
+from mulin.core.submit import refusal_as_message
 from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_cell, serve_record
 
 VISITS = 12
@@ -41,8 +41,10 @@ VISITS = 12
 
 def _get(request: Request, uuid: UUID) -> Pair:
     viewer = request.viewer
-    pair = gate.get(Pair.objects.select_related("person__place", "helper__person__place"), viewer, "read", uuid=uuid)
-    gate.need(viewer, VERB, pair)
+    pair = gate.get_visible_or_404(
+        Pair.objects.select_related("person__place", "helper__person__place"), viewer, "read", uuid=uuid
+    )
+    gate.require_permission(viewer, VERB, pair)
     return pair
 
 
@@ -95,7 +97,7 @@ def _build_actions(request: Request, row: Pair, stands: Assessment | None, now: 
         return name, Action(label, partial(press_button, name), success="", **more)
 
     of_visit = partial(button, form=partial(VisitForm, initial=visit), in_menu=False, intro="care/visit.html")
-    either, back_until = partial(SideForm, sides=sides), way_back.until(resuming.wished_at(row), now)
+    either, back_until = partial(SideForm, sides=sides), way_back.find_undo_deadline(resuming.wished_at(row), now)
     planning = Action(
         _("安排走访"),
         plan,
@@ -157,11 +159,11 @@ def _list_links(row: Pair, *, needs_stand_in: bool) -> Iterator[Link]:
         yield link(pgettext("button", "打印走访回条"), "slip", "printer")
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def pair(request: Request, uuid: UUID) -> HttpResponse:
     """Show a pair to staff: both sides, the planned visits and the history."""
     viewer, now, row = request.viewer, timezone.now(), _get(request, uuid)
-    today, stands = local_day(now), needs_of([row.person_id]).get(row.person_id)
+    today, stands = to_local_date(now), needs_of([row.person_id]).get(row.person_id)
     followed = list(row.follow_ups.select_related("owner").order_by(F("done_at").desc(nulls_first=True))[:VISITS])
     latest = list(row.visits.order_by("-starts_at", "-pk")[:VISITS])
     waiting = next((one for one in followed if one.done_at is None), None)
@@ -209,23 +211,23 @@ def pair(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, record, actions, next_step=next_step, links=_list_links(row, needs_stand_in=uncovered))
 
 
-@page(verb=VERB, get=False, post=True)
+@declare_page_access(verb=VERB, get=False, post=True)
 def act(request: Request, uuid: UUID) -> HttpResponse:
     """Perform a pair action that has no form fields, on behalf of one side."""
     row = _get(request, uuid)
-    with press(request, messages.WARNING):
+    with refusal_as_message(request, messages.WARNING):
         messages.success(request, do(pair=row, data=request.POST, by=request.viewer, now=timezone.now()))
     return redirect("care:pair", uuid)
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def letters(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of the letters that ask both sides of a pair to agree."""
     now, row = timezone.now(), _get(request, uuid)
-    return paper.letters([row], needs_of([row.person_id]), today=local_day(now))
+    return paper.letters([row], needs_of([row.person_id]), today=to_local_date(now))
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def slip(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of the slip that a helper takes along on a visit."""
     return paper.slips(request, [_get(request, uuid)])

@@ -27,10 +27,10 @@ from mulin.apps.care.queries.near import nearest
 from mulin.apps.care.rules.codes import NEEDS, SLOTS, TIPS, told
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person, Purpose
-from mulin.core.people.queries import allows
-from mulin.core.records.days import local_day
+from mulin.core.people.queries import has_consented
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_action, serve_record
 
 VERB = needing.VERB
@@ -40,7 +40,7 @@ def _get(request: Request, uuid: UUID) -> tuple[Viewer, Person]:
     viewer = request.viewer
     # More people may read a person than her needs, so the verb must hold where she lives.
     rows = Person.objects.filter(viewer.build_scope_filter(VERB)).select_related("place", "helper")
-    return viewer, gate.get(rows, viewer, "read", uuid=uuid)
+    return viewer, gate.get_visible_or_404(rows, viewer, "read", uuid=uuid)
 
 
 def build_pause_actions(request: Request, row: Person, stands: Assessment | None) -> dict[str, Action]:
@@ -51,7 +51,7 @@ def build_pause_actions(request: Request, row: Person, stands: Assessment | None
         "pause": Action(
             _("延长暂停") if paused else _("暂停走访"),
             lambda form: outcomes.pause_visits(person=row, by=by, now=now, **form.cleaned_data),
-            partial(PauseForm, initial={"until": local_day(now) + timedelta(days=7)}),
+            partial(PauseForm, initial={"until": to_local_date(now) + timedelta(days=7)}),
             offered=stands is not None and row.left_on is None,
             note=_("走访暂停，已安排的取消。帮扶人只得知本人不在家。到期会提醒询问是否恢复走访。"),
         ),
@@ -72,7 +72,9 @@ def build_need_actions(request: Request, row: Person, stands: Assessment | None)
     typed = {name: value for name, value in typed.items() if value is not None}
 
     def build_form(*data: Any) -> NeedForm:
-        return NeedForm(*data, initial=typed, today=local_day(now), agreed=allows(row, Purpose.CARE, now=now))
+        return NeedForm(
+            *data, initial=typed, today=to_local_date(now), agreed=has_consented(row, Purpose.CARE, now=now)
+        )
 
     def assess(form: NeedForm) -> None:
         wording = str(WORDING) if form.cleaned_data.get("agreed") else ""
@@ -103,7 +105,9 @@ def _build_helper_actions(request: Request, row: Person, helper: Helper | None) 
     by, now = request.viewer, timezone.now()
 
     def leave(_form: object) -> str:
-        run = leaving.leave(helper=gate.get(Helper.objects.all(), by, "read", person=row), by=by, now=now)
+        run = leaving.leave(
+            helper=gate.get_visible_or_404(Helper.objects.all(), by, "read", person=row), by=by, now=now
+        )
         messages.success(request, _("已退出，下面是接替方案。") if run else _("已保存。"))
         return reverse("care:run", args=[run.uuid]) if run else ""
 
@@ -137,15 +141,17 @@ def _list_history(row: Person, pairs: list[Pair]) -> Iterator[TimelineItem]:
         href = reverse("care:pair", args=[pair.uuid])
         if pair.began_at and pair.ended_at:
             title = _("结对结束：%(why)s") % {"why": pair.get_end_display()}
-            yield TimelineItem(local_day(pair.ended_at), title, name_pair(pair), href=href, icon="x")
+            yield TimelineItem(to_local_date(pair.ended_at), title, name_pair(pair), href=href, icon="x")
         if pair.began_at:
-            yield TimelineItem(local_day(pair.began_at), _("开始结对"), name_pair(pair), href=href, icon="handshake")
+            yield TimelineItem(
+                to_local_date(pair.began_at), _("开始结对"), name_pair(pair), href=href, icon="handshake"
+            )
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def person(request: Request, uuid: UUID, action: str = "") -> HttpResponse:
     """Show a resident's care record, as recipient and as helper; `action` serves one action at its own URL."""
-    (viewer, row), today = _get(request, uuid), local_day(timezone.now())
+    (viewer, row), today = _get(request, uuid), to_local_date(timezone.now())
     stands = Assessment.objects.filter(person=row, ended_at=None).first()
     enlisted: Helper | None = getattr(row, "helper", None)
     helper = enlisted if enlisted and enlisted.left_at is None else None
@@ -153,8 +159,10 @@ def person(request: Request, uuid: UUID, action: str = "") -> HttpResponse:
     def build_context() -> dict[str, Any]:
         log_looks([row], viewer)
         hers = Q(person=row) | Q(helper__person=row)
-        pairs = gate.visible(Pair.objects.filter(hers), viewer, "list").select_related("person", "helper__person")
-        bans = gate.visible(Ban.objects.filter(hers), viewer, "read")
+        pairs = gate.filter_visible(Pair.objects.filter(hers), viewer, "list").select_related(
+            "person", "helper__person"
+        )
+        bans = gate.filter_visible(Ban.objects.filter(hers), viewer, "read")
         history = _list_history(row, list(pairs.order_by("-pk")))
         return {
             "person": row,
@@ -192,8 +200,8 @@ def person(request: Request, uuid: UUID, action: str = "") -> HttpResponse:
     return serve_record(request, record, actions, next_step=next_step, links=links)
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def door(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a resident's door card, which names the contacts and helpers."""
     (_viewer, row), now = _get(request, uuid), timezone.now()
-    return paper.door(request, row, nearest(row.place_path), helpers_of(row), today=local_day(now))
+    return paper.door(request, row, nearest(row.place_path), helpers_of(row), today=to_local_date(now))

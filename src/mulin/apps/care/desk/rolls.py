@@ -18,15 +18,15 @@ from mulin.apps.care.queries import pairs
 from mulin.apps.care.rules.codes import OUTCOMES
 from mulin.apps.care.table import helper_table, visit_table
 from mulin.core import gate
-from mulin.core.exports import Disclosure, uuids_in
+from mulin.core.exports import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
-from mulin.core.language import local, short_day
-from mulin.core.pages import Request, page
+from mulin.core.language import format_short_date, to_local_time
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.list_filters import build_place_filter
-from mulin.core.places.queries import homes
-from mulin.core.records.days import local_day
-from mulin.core.submit import press
+from mulin.core.places.queries import list_cached_communities
+from mulin.core.records.days import to_local_date
+from mulin.core.submit import refusal_as_message
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,
@@ -35,7 +35,7 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
     serve_list,
 )
@@ -58,14 +58,14 @@ def name_state(visit: Visit) -> str:
 
 def build_place_filters(viewer: Viewer, column: str) -> list[ChoiceFilter]:
     """Build the community filter for a viewer who arranges care in more than one community."""
-    mine = [one for one in homes() if viewer.can(pairs.VERB, one.path)]
+    mine = [one for one in list_cached_communities() if viewer.can(pairs.VERB, one.path)]
     return [build_place_filter(mine, column)] if len(mine) > 1 else []
 
 
-@page(verb=pairs.VERB)
+@declare_page_access(verb=pairs.VERB)
 def list_helpers(request: Request) -> HttpResponse:
     """List the current helpers for staff."""
-    viewer, today = request.viewer, local_day(timezone.now())
+    viewer, today = request.viewer, to_local_date(timezone.now())
     rows = Helper.objects.filter(left_at=None, person__left_on=None).select_related("person__place")
     rows = rows.annotate(households=Count("pairs", filter=Q(pairs__state=Pair.State.ACTIVE)))
     rows = rows.order_by("person__place_path", "pk")
@@ -77,7 +77,9 @@ def list_helpers(request: Request) -> HttpResponse:
     listing = Listing(
         title=gettext_lazy("帮扶人名单"),
         parent=link_overview(),
-        rows=gate.visible(rows.filter(viewer.build_scope_filter(pairs.VERB, "person__place_path")), viewer, "list"),
+        rows=gate.filter_visible(
+            rows.filter(viewer.build_scope_filter(pairs.VERB, "person__place_path")), viewer, "list"
+        ),
         prepare=log_rows(lambda row: row.person, viewer),
         filters=[
             SearchFilter(_("姓名或门牌"), ["person__name", "person__place__name"]),
@@ -98,9 +100,9 @@ def list_helpers(request: Request) -> HttpResponse:
             ),
         ],
         export=Export(
-            lambda found: Disclosure(uuids_in(found, "person__uuid"), "care", gettext_noop("导出帮扶人名单")),
+            lambda found: Disclosure(iter_column_uuids(found, "person__uuid"), "care", gettext_noop("导出帮扶人名单")),
             helper_table,
-            gate.visible(rows, viewer, "export"),
+            gate.filter_visible(rows, viewer, "export"),
         ),
         links=[Link(_("导入名单"), reverse("imports:helpers"), "upload")],
         primary=Link(_("从居民档案登记"), reverse("people:list"), "plus"),
@@ -109,14 +111,14 @@ def list_helpers(request: Request) -> HttpResponse:
 
 
 def _disclose_visits(rows: QuerySet[Visit]) -> Disclosure:
-    people = uuids_in(rows, "pair__person__uuid", "pair__helper__person__uuid")
+    people = iter_column_uuids(rows, "pair__person__uuid", "pair__helper__person__uuid")
     return Disclosure(people, "care", gettext_noop("导出走访记录"))
 
 
-@page(verb=pairs.VERB)
+@declare_page_access(verb=pairs.VERB)
 def list_visits(request: Request) -> HttpResponse:
     """List all visits for staff, latest first."""
-    viewer, today = request.viewer, local_day(timezone.now())
+    viewer, today = request.viewer, to_local_date(timezone.now())
     rows = Visit.objects.select_related("pair__person__place", "pair__helper__person").order_by("-starts_at", "pk")
 
     def show_name(row: Visit) -> Cell:
@@ -126,13 +128,13 @@ def list_visits(request: Request) -> HttpResponse:
     listing = Listing(
         title=gettext_lazy("走访记录"),
         parent=link_overview(),
-        rows=gate.visible(rows.filter(pair__in=pairs.arranged(viewer)), viewer, "list"),
+        rows=gate.filter_visible(rows.filter(pair__in=pairs.arranged(viewer)), viewer, "list"),
         prepare=log_rows(lambda row: row.pair.person, viewer),
         views=[
-            ListView(_("全部")),
-            ListView(_("今天"), f"?from={today}&to={today}"),
-            ListView(_("本月"), f"?from={today.replace(day=1)}&to={today}"),
-            ListView(_("已安排"), "?state=planned"),
+            ListTab(_("全部")),
+            ListTab(_("今天"), f"?from={today}&to={today}"),
+            ListTab(_("本月"), f"?from={today.replace(day=1)}&to={today}"),
+            ListTab(_("已安排"), "?state=planned"),
         ],
         filters=[
             SearchFilter(
@@ -151,25 +153,25 @@ def list_visits(request: Request) -> HttpResponse:
             Column(_("服务项目"), lambda row: row.get_service_display()),
             Column(_("状态"), lambda row: Cell(name_state(row), note=row.get_outcome_display())),
         ],
-        export=Export(_disclose_visits, visit_table, gate.visible(rows, viewer, "export")),
+        export=Export(_disclose_visits, visit_table, gate.filter_visible(rows, viewer, "export")),
         primary=Link(_("安排下周走访"), reverse("care:week"), "calendar-days"),
     )
     return serve_list(request, listing)
 
 
 def _show_times(row: Visit) -> Cell:
-    began, ended = local(row.began_at or row.starts_at), local(row.ended_at or row.ends_at)
-    return Cell(f"{short_day(began.date())} {began:%H:%M}–{ended:%H:%M}", note=row.pair.helper.person.name)
+    began, ended = to_local_time(row.began_at or row.starts_at), to_local_time(row.ended_at or row.ends_at)
+    return Cell(f"{format_short_date(began.date())} {began:%H:%M}–{ended:%H:%M}", note=row.pair.helper.person.name)
 
 
-@page(verb=visits.CONFIRM, post=True)
+@declare_page_access(verb=visits.CONFIRM, post=True)
 def confirming(request: Request) -> HttpResponse:
     """List the visits to confirm by telephone, one button each, except those the viewer made or recorded."""
     viewer, now = request.viewer, timezone.now()
     if request.method == "POST":
         said = request.POST if "visit" in request.POST else request.GET
         row = next((one for one in pairs.to_confirm(viewer) if str(one.uuid) == said.get("visit")), None)
-        with press(request, messages.WARNING):
+        with refusal_as_message(request, messages.WARNING):
             if row is not None:
                 visits.confirm(visit=row, happened=said.get("so") == "yes", by=viewer, now=now)
                 messages.success(request, _("已登记核实结果。"))

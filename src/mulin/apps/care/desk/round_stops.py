@@ -27,20 +27,21 @@ from mulin.apps.care.models import OPEN, Assessment, Pair, Round, Stop
 from mulin.apps.care.queries.pairs import needs_of
 from mulin.apps.care.queries.rounds import DONE, SETTLED, select_stops
 from mulin.core import gate, typed
-from mulin.core.access.grid_workers import list_candidates
-from mulin.core.access.naming import names
-from mulin.core.exports import Disclosure, render_printout, uuids_in
+from mulin.core.access.grid_workers import list_grid_worker_candidates
+from mulin.core.access.naming import get_public_actor_names
+from mulin.core.exports import Disclosure, iter_column_uuids, render_printout
 from mulin.core.gate import Viewer
-from mulin.core.language import short_day
-from mulin.core.pages import Request, page
+from mulin.core.language import format_short_date
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.calling import build_call_cell
-from mulin.core.people.facts import load_values
+from mulin.core.people.facts import load_fact_values
 from mulin.core.places.grid_filters import GridListing
-from mulin.core.places.queries import community_title
-from mulin.core.records.days import local_day
-from mulin.core.submit import press
+from mulin.core.places.queries import get_community_title
+from mulin.core.records.days import to_local_date
+from mulin.core.submit import refusal_as_message
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     BulkAction,
     Cell,
     ChoiceFilter,
@@ -48,10 +49,9 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
-    Subject,
-    match_any,
+    build_any_choice_filter,
     serve_action,
     serve_list,
 )
@@ -90,7 +90,7 @@ class Line(NamedTuple):
 
 def _prepare(viewer: Viewer, kind: str, stops: list[Stop]) -> list[Line]:
     log_looks((stop.person for stop in stops), viewer)
-    known, people = names(stop.noted_by for stop in stops), [stop.person_id for stop in stops]
+    known, people = get_public_actor_names(stop.noted_by for stop in stops), [stop.person_id for stop in stops]
     assessed, proposed = {}, set()
     if kind == Round.Kind.PAIRING:
         assessed = needs_of(people)
@@ -111,7 +111,7 @@ def _build_result_cell(line: Line) -> Cell:
     if not stop.outcome:
         return Cell(_("未登记"), style="soft")
     style = {Stop.Outcome.REACHED: "tag tag--brand", Stop.Outcome.MISSED: "tag tag--gold"}.get(stop.outcome, "tag")
-    note = f"{short_day(local_day(stop.noted_at))} {line.noted_by.rpartition(' · ')[2]}"
+    note = f"{format_short_date(to_local_date(stop.noted_at))} {line.noted_by.rpartition(' · ')[2]}"
     return Cell(OUTCOMES[stop.round.kind][stop.outcome], style=style, note=note)
 
 
@@ -143,7 +143,7 @@ def _build_buttons(request: Request, row: Round) -> list[Column]:
 
 def _build_actions(row: Round, waiting: QuerySet[Stop], viewer: Viewer, now: datetime) -> dict[str, Action]:
     def build_form(*data: Any) -> RoundForm:
-        handlers = list_candidates([row.place_path], local_day(now))[row.place_path]
+        handlers = list_grid_worker_candidates([row.place_path], to_local_date(now))[row.place_path]
         initial = {"title": row.title, "due_on": row.due_on, "handler": row.handler}
         return RoundForm(*data, handlers=handlers, initial=initial)
 
@@ -195,12 +195,12 @@ def _build_bulk(row: Round, viewer: Viewer, today: date, stops: list[Stop]) -> A
 
 def _note_stop(request: Request, stops: QuerySet[Stop]) -> HttpResponse:
     query = request.GET.copy()
-    wanted, outcome = typed.as_uuid(query.pop("stop")[-1]), query.pop("outcome", [""])[-1]
+    wanted, outcome = typed.parse_uuid(query.pop("stop")[-1]), query.pop("outcome", [""])[-1]
     stop = stops.filter(uuid=wanted).first() if wanted else None
     if stop is None:
         messages.warning(request, _("这一位已经不在名单里了。"))
     else:
-        with press(request, messages.WARNING):
+        with refusal_as_message(request, messages.WARNING):
             actions.note_stops(stops=[stop], outcome=outcome, by=request.viewer, now=timezone.now())
             said = OUTCOMES[stop.round.kind].get(outcome, _("已撤回"))
             # The action never overwrites a stop that was reached, so say that nothing changed.
@@ -211,23 +211,25 @@ def _note_stop(request: Request, stops: QuerySet[Stop]) -> HttpResponse:
 
 
 def _serve_assessment(request: Request, row: Round, stops: QuerySet[Stop]) -> HttpResponse:
-    wanted = typed.as_uuid(request.GET["assess"])
+    wanted = typed.parse_uuid(request.GET["assess"])
     if wanted is None:
         raise Http404
-    person = gate.get(stops, request.viewer, "read", uuid=wanted).person
+    person = gate.get_visible_or_404(stops, request.viewer, "read", uuid=wanted).person
     log_looks([person], request.viewer)
     stands = Assessment.objects.filter(person=person, ended_at=None).first()
-    subject = Subject(title=row.title, number=person.name, url=request.path, parent=Link(TITLE, reverse("care:rounds")))
+    subject = ActionSubject(
+        title=row.title, number=person.name, url=request.path, parent=Link(TITLE, reverse("care:rounds"))
+    )
     return serve_action(request, subject, build_need_actions(request, person, stands)["assess"])
 
 
 def _print_stops(request: Request, row: Round, stops: list[Stop]) -> HttpResponse:
     """Render a round's printable sheet; it shows no marks of residents, because it may be left lying around."""
     people, keys = [stop.person for stop in stops], ["address", *["phone"] * (row.kind == Round.Kind.CALL)]
-    values = load_values(people, keys, viewer=request.viewer, now=timezone.now(), purpose=PRINTED)
+    values = load_fact_values(people, keys, viewer=request.viewer, now=timezone.now(), purpose=PRINTED)
     context = {
         "round": row,
-        "community": community_title(row.place_path),
+        "community": get_community_title(row.place_path),
         "lines": [(one, values[one.pk]) for one in people],
         "with_phones": "phone" in keys,
         "outcomes": OUTCOMES[row.kind].values(),
@@ -236,11 +238,11 @@ def _print_stops(request: Request, row: Round, stops: list[Stop]) -> HttpRespons
     return render_printout(request, "care/round_sheet.html", context, discloses=discloses)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def show_round(request: Request, uuid: UUID) -> HttpResponse:
     """List a round's stops, open ones first."""
     viewer, now = request.viewer, timezone.now()
-    row = gate.get(Round.objects.all(), viewer, "read", uuid=uuid)
+    row = gate.get_visible_or_404(Round.objects.all(), viewer, "read", uuid=uuid)
     stops = select_stops(viewer).filter(round=row).select_related("round", "person__place")
     if request.method == "POST" and "stop" in request.GET:
         return _note_stop(request, stops)
@@ -252,14 +254,14 @@ def show_round(request: Request, uuid: UUID) -> HttpResponse:
     listing = Listing(
         title=row.title,
         subtitle=_("%(kind)s · 已完成 %(done)s / %(total)s 人 · 期限 %(day)s")
-        % {"kind": row.get_kind_display(), "done": total - left, "total": total, "day": short_day(row.due_on)},
+        % {"kind": row.get_kind_display(), "done": total - left, "total": total, "day": format_short_date(row.due_on)},
         parent=Link(TITLE, reverse("care:rounds")),
         rows=stops.alias(is_done=ExpressionWrapper(DONE, BooleanField())).order_by("is_done", "pk"),
         prepare=partial(_prepare, viewer, row.kind),
         views=[
-            ListView(_("全部"), count=total),
-            ListView(_("未完成"), "?state=open", left),
-            ListView(_("已完成"), "?state=done", total - left),
+            ListTab(_("全部"), count=total),
+            ListTab(_("未完成"), "?state=open", left),
+            ListTab(_("已完成"), "?state=done", total - left),
         ],
         filters=[
             SearchFilter(_("姓名或门牌"), ["person__name", "person__place__name"]),
@@ -267,7 +269,7 @@ def show_round(request: Request, uuid: UUID) -> HttpResponse:
                 "state",
                 _("状态"),
                 [("open", _("未完成")), ("done", _("已完成"))],
-                apply=match_any(lambda state: DONE if state == "done" else ~DONE),
+                apply=build_any_choice_filter(lambda state: DONE if state == "done" else ~DONE),
             ),
             grids.build_filter(),
         ],
@@ -282,10 +284,10 @@ def show_round(request: Request, uuid: UUID) -> HttpResponse:
             *_build_buttons(request, row),
         ],
         key="uuid",
-        bulk={"note": BulkAction(_("登记结果"), partial(_build_bulk, row, viewer, local_day(now)), icon="check")},
+        bulk={"note": BulkAction(_("登记结果"), partial(_build_bulk, row, viewer, to_local_date(now)), icon="check")},
         actions=changes,
         primary=Link(_("结对方案"), reverse("care:runs"), "hand-heart") if row.kind == Round.Kind.PAIRING else "",
-        export=Export(lambda found: Disclosure(uuids_in(found, "person__uuid"), "care", EXPORTED)),
+        export=Export(lambda found: Disclosure(iter_column_uuids(found, "person__uuid"), "care", EXPORTED)),
         empty=_("名单上的人都已经不在这里住了。"),
     )
     if "print" in request.GET:

@@ -25,30 +25,30 @@ from mulin.apps.care.forms.rounds import RoundForm
 from mulin.apps.care.models import Round
 from mulin.apps.care.queries.rounds import DONE, select_open_stops, select_stops
 from mulin.core import gate, typed
-from mulin.core.access.grid_workers import list_candidates
-from mulin.core.access.naming import names
+from mulin.core.access.grid_workers import list_grid_worker_candidates
+from mulin.core.access.naming import get_public_actor_names
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.language import short_day
-from mulin.core.pages import Request, page
+from mulin.core.language import format_short_date
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.list_query import ResidentQuery
 from mulin.core.people.models import Person
 from mulin.core.places.grids import GridMap
-from mulin.core.places.queries import community_path, community_title
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import get_community_path, get_community_title
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Cell,
     ChoiceFilter,
     Column,
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
-    Subject,
+    build_any_choice_filter,
     build_due_cell,
-    match_any,
     serve_action,
     serve_list,
 )
@@ -67,11 +67,13 @@ def build_start_action(
 ) -> Action:
     """Build the action that creates rounds for these people; `then` runs afterwards."""
     now, (label, days) = timezone.now(), LABELS[kind]
-    today, homes, grids = local_day(now), {community_path(one.place_path) for one in people}, GridMap()
-    handlers = {viewer.ref: viewer.name} | (list_candidates(homes, today)[min(homes)] if len(homes) == 1 else {})
+    today, homes, grids = to_local_date(now), {get_community_path(one.place_path) for one in people}, GridMap()
+    handlers = {viewer.ref: viewer.name} | (
+        list_grid_worker_candidates(homes, today)[min(homes)] if len(homes) == 1 else {}
+    )
     by_grid = len(homes) > 1 or (kind != Round.Kind.CALL and any(grids.find_grid(one.place_path) for one in people))
     initial = {
-        "title": _("%(day)s%(kind)s") % {"day": short_day(today), "kind": kind.label},
+        "title": _("%(day)s%(kind)s") % {"day": format_short_date(today), "kind": kind.label},
         "due_on": today + timedelta(days=days),
         "handler": "" if by_grid else viewer.ref,
     }
@@ -91,13 +93,13 @@ def build_start_action(
     )
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def start_round(request: Request, kind: str) -> HttpResponse:
     """Create a round of the selected residents or, with none selected, of all who match the list's filters."""
     if kind not in Round.Kind.values:
         raise Http404
     viewer, query = request.viewer, request.GET.copy()
-    ticked = [typed.as_uuid(text) for text in query.pop("id", [])]
+    ticked = [typed.parse_uuid(text) for text in query.pop("id", [])]
     for name in ("do", "page"):
         query.pop(name, None)
     back, asked = reverse("people:list", query=query), ResidentQuery(request, timezone.now())
@@ -115,7 +117,7 @@ def start_round(request: Request, kind: str) -> HttpResponse:
         uncounted = 0 if ticked else asked.count_uncounted()
         return {"people": people[:NAMED], "count": len(people), "more": len(people) > NAMED, "uncounted": uncounted}
 
-    subject = Subject(title=_("居民档案"), url=back, facts="care/round_people.html", context=build_context)
+    subject = ActionSubject(title=_("居民档案"), url=back, facts="care/round_people.html", context=build_context)
     return serve_action(request, subject, build_start_action(Round.Kind(kind), people, viewer))
 
 
@@ -133,26 +135,26 @@ def _build_state_cell(row: Progress) -> Cell:
         return Cell(_("已完成"), style="tag tag--brand")
     if row.round.closed_at:
         return Cell(_("已提前结束"), style="tag")
-    return build_due_cell(row.round.due_on, local_day(timezone.now()))
+    return build_due_cell(row.round.due_on, to_local_date(timezone.now()))
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def list_rounds(request: Request) -> HttpResponse:
     """List the rounds, the latest first."""
     viewer = request.viewer
     running = Q(pk__in=select_open_stops(viewer).values("round"))
 
     def prepare(rows: list[Round]) -> list[Progress]:
-        stops, known = select_stops(viewer).filter(round__in=rows), names(row.handler for row in rows)
+        stops, known = select_stops(viewer).filter(round__in=rows), get_public_actor_names(row.handler for row in rows)
         total, done = (Counter(some.values_list("round", flat=True)) for some in (stops, stops.filter(DONE)))
         return [Progress(row, done[row.pk], total[row.pk], known.get(row.handler, "")) for row in rows]
 
     places = build_place_filters(viewer, "place_path")
     listing = Listing(
         title=TITLE,
-        rows=gate.visible(Round.objects.order_by("-made_at", "-pk"), viewer, "list"),
+        rows=gate.filter_visible(Round.objects.order_by("-made_at", "-pk"), viewer, "list"),
         prepare=prepare,
-        views=[ListView(_("全部")), ListView(_("进行中"), "?state=running")],
+        views=[ListTab(_("全部")), ListTab(_("进行中"), "?state=running")],
         filters=[
             SearchFilter(_("名称"), ["title"], storable=True),
             ChoiceFilter("kind", _("类别"), Round.Kind.choices),
@@ -160,7 +162,7 @@ def list_rounds(request: Request) -> HttpResponse:
                 "state",
                 _("状态"),
                 [("running", _("进行中")), ("over", _("已结束"))],
-                apply=match_any(lambda state: running if state == "running" else ~running),
+                apply=build_any_choice_filter(lambda state: running if state == "running" else ~running),
             ),
             *places,
         ],
@@ -170,7 +172,7 @@ def list_rounds(request: Request) -> HttpResponse:
                 lambda row: Cell(row.round.title, href=reverse("care:round", args=[row.round.uuid])),
             ),
             Column(gettext_lazy("类别"), lambda row: row.round.get_kind_display(), sort="kind"),
-            Column(gettext_lazy("社区"), lambda row: community_title(row.round.place_path), shown=bool(places)),
+            Column(gettext_lazy("社区"), lambda row: get_community_title(row.round.place_path), shown=bool(places)),
             Column(gettext_lazy("经办人"), lambda row: row.handler or _("各网格的网格员")),
             Column(gettext_lazy("人数"), "total", numeric=True),
             Column(gettext_lazy("已完成"), "done", numeric=True),

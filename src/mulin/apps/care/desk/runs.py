@@ -21,10 +21,10 @@ from mulin.apps.care.models import Run
 from mulin.apps.care.queries import pairs
 from mulin.apps.care.queries.proposals import subjects, told
 from mulin.core import gate
-from mulin.core.access.actions.looks import record_looks
+from mulin.core.access.actions.looks import write_access_log_rows
 from mulin.core.fields import TickedKeysField
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import community_title, places_for
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import get_community_title, list_permitted_places
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -50,11 +50,11 @@ class AdoptForm(forms.Form):
         self.fields["without"].widget.choices = choices
 
 
-@page(verb=pairs.VERB, post=True)
+@declare_page_access(verb=pairs.VERB, post=True)
 def runs(request: Request) -> HttpResponse:
     """List the pairing runs so far, with a form to compute a new one."""
     viewer, now = request.viewer, timezone.now()
-    mine = places_for(viewer, pairs.VERB)
+    mine = list_permitted_places(viewer, pairs.VERB)
 
     def propose(form: RunForm) -> str:
         place = mine.filter(code=form.cleaned_data["place"]).first() or mine.first()
@@ -74,11 +74,11 @@ def runs(request: Request) -> HttpResponse:
     listing = Listing(
         title=_("结对方案"),
         parent=link_overview(),
-        rows=gate.visible(Run.objects.defer("found"), viewer, "list").order_by("-made_at", "-pk"),
+        rows=gate.filter_visible(Run.objects.defer("found"), viewer, "list").order_by("-made_at", "-pk"),
         filters=[ChoiceFilter("state", _("状态"), Run.State.choices), DateFilter(_("日期"), "made_at__date")],
         columns=[
             Column(_("生成时间"), lambda row: Cell(row.made_at, href=reverse("care:run", args=[row.uuid])), "made_at"),
-            Column(_("范围"), lambda row: community_title(row.place_path), sort="place_path"),
+            Column(_("范围"), lambda row: get_community_title(row.place_path), sort="place_path"),
             Column(_("状态"), lambda row: row.get_state_display(), sort="state"),
         ],
         actions={"propose": action},
@@ -90,16 +90,16 @@ def runs(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@page(verb=pairs.VERB, post=True)
+@declare_page_access(verb=pairs.VERB, post=True)
 def run(request: Request, uuid: UUID) -> HttpResponse:
     """Show a pairing run, where staff exclude unsuitable pairs and adopt or discard the rest."""
     viewer, now = request.viewer, timezone.now()
-    row = gate.get(Run.objects.select_related("left__person"), viewer, "read", uuid=uuid)
+    row = gate.get_visible_or_404(Run.objects.select_related("left__person"), viewer, "read", uuid=uuid)
     # Both the form's choices and the page need the description; compute it once per request.
     describe = cache(lambda: told(row, pairing.proposal(row)))
 
     def build_context() -> dict[str, Any]:
-        record_looks(subjects=subjects(describe()), field="care", purpose=PURPOSE, by=viewer, now=now)
+        write_access_log_rows(subjects=subjects(describe()), field="care", purpose=PURPOSE, by=viewer, now=now)
         return describe()
 
     def adopt(form: AdoptForm) -> str:
@@ -133,7 +133,7 @@ def run(request: Request, uuid: UUID) -> HttpResponse:
         "drop": Action(_("不采用"), drop, offered=waits, note=_("现有的结对不变。"), icon="x"),
     }
     record = Record(
-        title=_("%(place)s结对方案") % {"place": community_title(row.place_path)},
+        title=_("%(place)s结对方案") % {"place": get_community_title(row.place_path)},
         url=request.path,
         parent=Link(_("结对方案"), reverse("care:runs")),
         template="care/run.html",

@@ -11,10 +11,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.care.models import Pair, Visit
-from mulin.core.access.actions.looks import record_looks
+from mulin.core.access.actions.looks import write_access_log_rows
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.workbench import Cell, Link, Subject
+from mulin.core.workbench import ActionSubject, Cell, Link
 
 PURPOSE = gettext_noop("安排结对和走访")
 Row = TypeVar("Row")
@@ -32,7 +32,9 @@ def name_pair(pair: Pair) -> str:
 
 def log_looks(people: Iterable[Person], viewer: Viewer, field: str = "care", purpose: str = PURPOSE) -> None:
     """Log that the viewer is shown personal data of these people."""
-    record_looks(subjects={one.uuid for one in people}, field=field, purpose=purpose, by=viewer, now=timezone.now())
+    write_access_log_rows(
+        subjects={one.uuid for one in people}, field=field, purpose=purpose, by=viewer, now=timezone.now()
+    )
 
 
 def log_rows(
@@ -52,14 +54,14 @@ def build_phone_cell(person: Person) -> Cell:
     return Cell(person.phone, href=f"tel:{person.phone}") if person.phone else Cell(_("未留电话"))
 
 
-def build_subject(pair: Pair, viewer: Viewer, visit: Visit | None = None) -> Subject:
+def build_subject(pair: Pair, viewer: Viewer, visit: Visit | None = None) -> ActionSubject:
     """Build the page subject for an action on a pair that has its own URL."""
 
     def build_context() -> dict[str, Any]:
         log_looks([pair.person], viewer)
         return {"pair": pair, "visit": visit}
 
-    return Subject(
+    return ActionSubject(
         title=name_pair(pair),
         url=reverse("care:pair", args=[pair.uuid]),
         parent=link_overview(),
@@ -68,6 +70,6 @@ def build_subject(pair: Pair, viewer: Viewer, visit: Visit | None = None) -> Sub
     )
 
 
-def build_person_subject(person: Person) -> Subject:
+def build_person_subject(person: Person) -> ActionSubject:
     """Build the page subject for an action on a resident's care record that has its own URL."""
-    return Subject(title=person.name, url=reverse("care:person", args=[person.uuid]), parent=link_overview())
+    return ActionSubject(title=person.name, url=reverse("care:person", args=[person.uuid]), parent=link_overview())

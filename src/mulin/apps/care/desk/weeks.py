@@ -24,29 +24,29 @@ from mulin.apps.care.models import Visit
 from mulin.apps.care.queries import pairs, week
 from mulin.apps.care.rules.codes import NEEDS, OUTCOMES
 from mulin.core import typed
-from mulin.core.access.actions.looks import look
+from mulin.core.access.actions.looks import log_access
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
-from mulin.core.records.days import ZONE, local_day
-from mulin.core.refusals import Refusal, need
-from mulin.core.submit import press, status
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import ZONE, to_local_date
+from mulin.core.refusals import Refusal, require
+from mulin.core.submit import get_form_status_code, refusal_as_message
 
 ROWS, ON_PAPER = 50, 200
 VERB = pairs.VERB
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def answers(request: Request) -> HttpResponse:
     """List the proposed pairs, so that staff can tick each side that signed its agreement."""
     viewer, now = request.viewer, timezone.now()
-    rows = pairs.listed(viewer, pairs.ASKED, local_day(now))
+    rows = pairs.listed(viewer, pairs.ASKED, to_local_date(now))
     if request.method == "POST":
         willing: dict[str, list[str]] = {}
         for side in (pairing.HELPER, pairing.HOME):
             for name in request.POST.getlist(side):
                 willing.setdefault(name, []).append(side)
         known = {str(uuid) for uuid in rows.values_list("uuid", flat=True)}
-        with press(request, messages.WARNING):
+        with refusal_as_message(request, messages.WARNING):
             begun = pairing.answer_many(
                 willing={name: sides for name, sides in willing.items() if name in known}, by=viewer, now=now
             )
@@ -58,16 +58,18 @@ def answers(request: Request) -> HttpResponse:
     shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
     home, helper = (request.POST.getlist(side) for side in (pairing.HOME, pairing.HELPER))
     lines = [(row, str(row.uuid) in home, str(row.uuid) in helper) for row in shown]
-    with look(subjects=[row.person.uuid for row in shown], field="care", purpose=PURPOSE, by=viewer, now=now):
-        return render(request, "care/answers.html", {"page": shown, "lines": lines}, status=status(request))
+    with log_access(subjects=[row.person.uuid for row in shown], field="care", purpose=PURPOSE, by=viewer, now=now):
+        return render(
+            request, "care/answers.html", {"page": shown, "lines": lines}, status=get_form_status_code(request)
+        )
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def every_letter(request: Request) -> HttpResponse:
     """Return one PDF with the letters to both sides of every proposed pair."""
     viewer, now = request.viewer, timezone.now()
     rows = list(
-        pairs.listed(viewer, pairs.ASKED, local_day(now)).select_related("person__place", "helper__person__place")[
+        pairs.listed(viewer, pairs.ASKED, to_local_date(now)).select_related("person__place", "helper__person__place")[
             :ON_PAPER
         ]
     )
@@ -75,25 +77,25 @@ def every_letter(request: Request) -> HttpResponse:
         messages.warning(request, _("没有待双方确认的结对。"))
         return redirect("care:answers")
     known = pairs.needs_of(row.person_id for row in rows)
-    return paper.letters(rows, known, today=local_day(now))
+    return paper.letters(rows, known, today=to_local_date(now))
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def coming(request: Request) -> HttpResponse:
     """Suggest an hour for every pair that is due a visit; staff telephone both sides and tick what is agreed."""
     viewer, now = request.viewer, timezone.now()
-    today = local_day(now)
+    today = to_local_date(now)
     shown = Paginator(week.due(viewer, today), ROWS).get_page(request.GET.get("page"))
     rows = list(shown)
     if request.method == "POST":
-        with press(request, messages.WARNING):
+        with refusal_as_message(request, messages.WARNING):
             made = weekly.plan_many(agreed=_agreed(request.POST, viewer), by=viewer, now=now)
             messages.success(
                 request, ngettext("已安排 %(n)s 次走访。", "已安排 %(n)s 次走访。", len(made)) % {"n": len(made)}
             )
             return redirect("care:week")
     people = [person.uuid for row in rows for person in (row.person, row.helper.person)]
-    with look(subjects=people, field="phone", purpose=PURPOSE, by=viewer, now=now):
+    with log_access(subjects=people, field="phone", purpose=PURPOSE, by=viewer, now=now):
         found = week.proposed(rows, today)
     there, ticked = {one.pair.pk for one in found}, request.POST.getlist("agreed")
     values = [f"{one.pair.uuid} {one.starts_at.isoformat()} {one.service}" for one in found]
@@ -103,7 +105,7 @@ def coming(request: Request) -> HttpResponse:
         "without": [row for row in rows if row.pk not in there],
         "today": today,
     }
-    return render(request, "care/week.html", context, status=status(request))
+    return render(request, "care/week.html", context, status=get_form_status_code(request))
 
 
 def _agreed(data: QueryDict, viewer: Viewer) -> list[Agreed]:
@@ -120,7 +122,7 @@ def _agreed(data: QueryDict, viewer: Viewer) -> list[Agreed]:
     return [Agreed(rows[name], *said) for name, said in ticked.items() if name in rows]
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def every_slip(request: Request) -> HttpResponse:
     """Return one PDF with the slips of all planned visits."""
     viewer, now = request.viewer, timezone.now()
@@ -132,7 +134,7 @@ def every_slip(request: Request) -> HttpResponse:
     return paper.slips(request, found)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def slips(request: Request) -> HttpResponse:
     """Let staff enter a stack of visit slips; with `?late=1`, those of lapsed visits."""
     viewer, now, late = request.viewer, timezone.now(), bool(request.GET.get("late"))
@@ -140,7 +142,7 @@ def slips(request: Request) -> HttpResponse:
     shown = Paginator(lapsed if late else awaited, ROWS).get_page(request.GET.get("page"))
     rows = list(shown)
     if request.method == "POST":
-        with press(request, messages.WARNING):
+        with refusal_as_message(request, messages.WARNING):
             # Both, because a visit may have lapsed while the page was open.
             written = [slip for row in awaited | lapsed if (slip := _slip(row, request.POST))]
             weekly.type_in(slips=written, by=viewer, now=now)
@@ -150,8 +152,8 @@ def slips(request: Request) -> HttpResponse:
             return redirect(f"{request.path}?late=1" if late else "care:slips")
     lines = [(row, _typed(row, request.POST)) for row in rows]
     context = {"page": shown, "lines": lines, "outcomes": OUTCOMES, "late": late}
-    with look(subjects=[row.pair.person.uuid for row in rows], field="care", purpose=PURPOSE, by=viewer, now=now):
-        return render(request, "care/slips.html", context, status=status(request))
+    with log_access(subjects=[row.pair.person.uuid for row in rows], field="care", purpose=PURPOSE, by=viewer, now=now):
+        return render(request, "care/slips.html", context, status=get_form_status_code(request))
 
 
 def _typed(row: Visit, data: QueryDict) -> dict[str, Any]:
@@ -168,11 +170,11 @@ def _slip(row: Visit, data: QueryDict) -> Slip | None:
     outcome = data.get(f"outcome-{name}", "")
     if not outcome:
         return None
-    day = local_day(row.starts_at)
+    day = to_local_date(row.starts_at)
     written = [data.get(f"{what}-{name}", "") for what in ("began", "ended")]
-    need(all(text.strip() for text in written), _("%(name)s：请写几点到、几点走。") % {"name": row.pair.person.name})
+    require(all(text.strip() for text in written), _("%(name)s：请写几点到、几点走。") % {"name": row.pair.person.name})
     try:
-        began, ended = (datetime.combine(day, typed.clock(text), ZONE) for text in written)
+        began, ended = (datetime.combine(day, typed.parse_time_of_day(text), ZONE) for text in written)
     except Refusal as refusal:
         raise Refusal(_("%(line)s：%(why)s") % {"line": row.pair.person.name, "why": refusal}) from refusal
     return Slip(row, began, ended, outcome, signed=f"signed-{name}" in data)

@@ -10,13 +10,13 @@ from mulin.apps.care.models import Contact, Emergency
 from mulin.core.fields import PhoneField
 from mulin.core.people import which
 from mulin.core.people.models import Person
-from mulin.core.people.queries import Candidate, same_name
-from mulin.core.places.choosing import WithCommunities
+from mulin.core.people.queries import Namesake, list_residents_by_name
+from mulin.core.places.choosing import CommunityChoicesMixin
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import by_address
+from mulin.core.places.queries import find_place_by_address
 
 
-class ContactForm(WithCommunities):
+class ContactForm(CommunityChoicesMixin):
     """A form for appointing the contact of a community or of one building."""
 
     community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=None)
@@ -39,13 +39,13 @@ class ContactForm(WithCommunities):
         if self.errors:
             return
         home, written = self.cleaned_data["community"], self.cleaned_data["building"].strip()
-        place = by_address(home.path, written) if written else home
+        place = find_place_by_address(home.path, written) if written else home
         if place is None or place.kind == Kind.DOOR:
             raise forms.ValidationError({"building": _("没有找到这一幢。")})
         self.place = place
 
 
-class GlassForm(WithCommunities):
+class GlassForm(CommunityChoicesMixin):
     """A form for emergency access: the address, the resident's name and the reason."""
 
     community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=None)
@@ -61,14 +61,14 @@ class GlassForm(WithCommunities):
         if self.errors:
             return
         data = self.cleaned_data
-        place = by_address(data["community"].path, data["door"])
-        here = list(same_name(data["name"], place.path)) if place and place.kind == Kind.DOOR else []
-        people = [Candidate(one, one.place.title, one.birth_year, "") for one in here]
-        person = here[0] if len(here) == 1 else which.chosen(data["person"], people)
+        place = find_place_by_address(data["community"].path, data["door"])
+        here = list(list_residents_by_name(data["name"], place.path)) if place and place.kind == Kind.DOOR else []
+        people = [Namesake(one, one.place.title, one.birth_year, "") for one in here]
+        person = here[0] if len(here) == 1 else which.find_chosen_person(data["person"], people)
         if person is not None:
             self.found = person
         elif here:
-            which.ask(self, "person", people)  # two of one name behind one door
+            which.add_person_choice_field(self, "person", people)  # two of one name behind one door
             self.add_error("person", _("这个门牌有同名的人，请选是哪一位。"))
         else:
             self.add_error("name", _("这个门牌没有登记这一位。请再核对，或者打 110、120。"))

@@ -14,7 +14,7 @@ from mulin.apps.care.rules.chains import chains
 from mulin.apps.care.rules.codes import split
 from mulin.apps.care.rules.proposal import OTHERS, Alone, Line, Proposal
 from mulin.core.people.models import Consent, Person, Purpose
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.engines import pairing
 
 KEEP_S = 7200  # when somebody leaves, no other pair is looked at anew unless it saves two hours of walking
@@ -73,7 +73,7 @@ def gather(path: str, now: datetime) -> Gathered:
         Consent.objects.filter(purpose=Purpose.CARE, withdrawn_at=None, person__in=[row.person_id for row in homes])
         .values_list("person", flat=True)
     )  # fmt: skip
-    today = local_day(now)
+    today = to_local_date(now)
     # A pair that the engine does not decide on is kept, so it takes up room: elsewhere, lapsed, or as a stand-in.
     decided = [row.person_id for row in homes if row.person_id in agreed and row.expires_on >= today]
     kept = Counter(

@@ -18,7 +18,7 @@ from mulin.core import gate
 from mulin.core.access import tokens
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day, midnight
+from mulin.core.records.days import start_of_day, to_local_date
 
 CODE_BYTES, MADE = 10, 5
 LATELY = timedelta(days=30)
@@ -38,14 +38,14 @@ class Door:
 
 def door_code(person: Person) -> str:
     """Return the unguessable code on a resident's door card, which works only for the resident's helper."""
-    return tokens.derive("care.door", str(person.uuid))[:CODE_BYTES].hex()
+    return tokens.derive_secret_bytes("care.door", str(person.uuid))[:CODE_BYTES].hex()
 
 
 def whom_i_help(viewer: Viewer) -> list[Pair]:
     """Return the active pairs in which the viewer is the helper."""
     if not viewer.person:
         return []
-    rows = gate.visible(Pair.objects.filter(helper__person__uuid=viewer.person), viewer, "read")
+    rows = gate.filter_visible(Pair.objects.filter(helper__person__uuid=viewer.person), viewer, "read")
     return list(rows.filter(state=Pair.State.ACTIVE).select_related("person__place", "helper__person").order_by("pk"))
 
 
@@ -55,7 +55,7 @@ def told(pairs: Iterable[Pair], day: date) -> list[Door]:
     known = needs_of(row.person_id for row in pairs)
     coming: dict[int, list[Visit]] = {}
     rows = Visit.objects.filter(pair__in=pairs, state__in=RUNNING)
-    for visit in rows.filter(Q(state=Visit.State.BEGUN) | Q(starts_at__gte=midnight(day))).order_by("starts_at"):
+    for visit in rows.filter(Q(state=Visit.State.BEGUN) | Q(starts_at__gte=start_of_day(day))).order_by("starts_at"):
         coming.setdefault(visit.pair_id, []).append(visit)
     found = []
     for pair in pairs:
@@ -72,7 +72,7 @@ def needs(pair: Pair) -> str:
 
 def asked(viewer: Viewer) -> list[tuple[Pair, list[str | Promise]]]:
     """Return the proposed pairs that the viewer must answer as helper, with their needs; show no name or address."""
-    rows = list(gate.visible(Pair.objects.filter(helper_yes_at=None), viewer, "asked").order_by("pk"))
+    rows = list(gate.filter_visible(Pair.objects.filter(helper_yes_at=None), viewer, "asked").order_by("pk"))
     known = needs_of(row.person_id for row in rows)
     return [(row, words(known[row.person_id].needs, NEEDS)) for row in rows if row.person_id in known]
 
@@ -95,11 +95,11 @@ def my_visits(viewer: Viewer, now: datetime) -> dict[str, list[Visit]]:
     state = Visit.State
     to_me = Q(pair__person__uuid=viewer.person) & (
         Q(state=state.ENDED)
-        | Q(state=state.PLANNED, starts_at__gte=midnight(local_day(now)))
+        | Q(state=state.PLANNED, starts_at__gte=start_of_day(to_local_date(now)))
         | Q(state=state.CONFIRMED, confirmed_at__gt=now - LATELY)
     )
     by_me = Q(pair__helper__person__uuid=viewer.person, ended_at__gt=now - LATELY)
-    rows = gate.visible(Visit.objects.filter(to_me | by_me), viewer, "read")
+    rows = gate.filter_visible(Visit.objects.filter(to_me | by_me), viewer, "read")
     found = list(rows.select_related("pair__helper__person", "pair__person").order_by("starts_at", "pk"))
     hers = [row for row in found if str(row.pair.person.uuid) == viewer.person]
     parts = {"coming": state.PLANNED, "to_confirm": state.ENDED, "recorded": state.CONFIRMED}
@@ -118,7 +118,7 @@ def at_door(viewer: Viewer, code: str) -> Pair | None:
 def today(pair: Pair, day: date) -> Visit | None:
     """Return a pair's visit that is in progress or planned for a day, or None."""
     rows = pair.visits.filter(state__in=RUNNING).order_by("state", "starts_at")  # "begun" before "planned"
-    return next((row for row in rows if row.state == Visit.State.BEGUN or local_day(row.starts_at) == day), None)
+    return next((row for row in rows if row.state == Visit.State.BEGUN or to_local_date(row.starts_at) == day), None)
 
 
 def helpers_of(person: Person) -> list[Helper]:

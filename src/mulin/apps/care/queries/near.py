@@ -16,13 +16,13 @@ from django.utils import timezone
 from mulin.apps.care.actions.acts import FEWEST
 from mulin.apps.care.models import Ask, Contact, Emergency
 from mulin.core import gate
-from mulin.core.access.grid_workers import name_workers
+from mulin.core.access.grid_workers import get_grid_worker_names
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.places.grids import GridMap, describe_places, name_grid, sort_grids
+from mulin.core.places.grids import GridMap, describe_grid_area, get_grid_title, sort_grids
 from mulin.core.places.models import Grid, GridPlace, Kind, Place
-from mulin.core.places.queries import community_path, duty_phone, prefixes, street
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path, list_path_prefixes
+from mulin.core.records.days import to_local_date
 
 A_DAY, LATELY = timedelta(days=1), timedelta(days=90)
 KEY, SECONDS = "mulin.doors-by-community", 600
@@ -30,15 +30,17 @@ ORDER = list(Contact.Role.values)
 
 
 def _round(path: str) -> QuerySet[Contact]:
-    return Contact.objects.filter(place_path__in=prefixes(path), ends_on=None).select_related("place", "photo")
+    return Contact.objects.filter(place_path__in=list_path_prefixes(path), ends_on=None).select_related(
+        "place", "photo"
+    )
 
 
 def list_grid_contacts(grids: Iterable[Grid]) -> list[Contact]:
     """Return the workers of grids as unsaved contacts, so that one who has left disappears at once."""
-    today, rows = local_day(timezone.now()), list(grids)
-    workers = name_workers(rows, today)
+    today, rows = to_local_date(timezone.now()), list(grids)
+    workers = get_grid_worker_names(rows, today)
     homes = Place.objects.defer("shape").in_bulk({grid.community_id for grid in rows if grid.pk in workers})
-    whole = street() if any(not home.phone for home in homes.values()) else None
+    whole = find_subdistrict() if any(not home.phone for home in homes.values()) else None
     return [
         Contact(
             uuid=grid.uuid,
@@ -46,7 +48,7 @@ def list_grid_contacts(grids: Iterable[Grid]) -> list[Contact]:
             place_path=home.path,
             role=Contact.Role.GRID,
             name=workers[grid.pk],
-            phone=grid.phone or duty_phone(home, whole),
+            phone=grid.phone or choose_duty_phone(home, whole),
             starts_on=today,
             set_by=f"grid:{grid.uuid}",
         )
@@ -85,7 +87,11 @@ def hers(person: Person) -> list[tuple[Contact, datetime | None]]:
 def get_contact(uuid: UUID, person: Person, viewer: Viewer) -> Contact:
     """Return a stored contact, or the worker of the person's grid; raise 404 for any other uuid."""
     worker = find_grid_contact(person.place_path)
-    return worker if worker and worker.uuid == uuid else gate.get(Contact.objects.all(), viewer, "read", uuid=uuid)
+    return (
+        worker
+        if worker and worker.uuid == uuid
+        else gate.get_visible_or_404(Contact.objects.all(), viewer, "read", uuid=uuid)
+    )
 
 
 def list_grid_workers(community: Place, home: str) -> list[tuple[Contact, str, str, bool]]:
@@ -98,7 +104,7 @@ def list_grid_workers(community: Place, home: str) -> list[tuple[Contact, str, s
     for link in links:
         places[link.grid_id].append(link.place)
     found = [
-        (one, name_grid(grid), describe_places(places[grid.pk]), grid == own)
+        (one, get_grid_title(grid), describe_grid_area(places[grid.pk]), grid == own)
         for one in list_grid_contacts(grids.values())
         if (grid := grids[one.uuid])
     ]
@@ -146,7 +152,7 @@ def _doors() -> dict[str, list[str]]:
     if known is None:
         known = defaultdict(list)
         for path in Place.objects.filter(kind=Kind.DOOR).values_list("path", flat=True):
-            known[community_path(path)].append(path)
+            known[get_community_path(path)].append(path)
         cache.set(KEY, dict(known), SECONDS)
     return known
 
@@ -160,9 +166,9 @@ def measured(places: Iterable[Place], now: datetime) -> list[Near]:
     doors, swift = _doors(), prompt(now)
     named: dict[str, list[tuple[str, bool]]] = defaultdict(list)
     for pk, path in Contact.objects.filter(ends_on=None).values_list("pk", "place_path"):
-        named[community_path(path)].append((path, pk in swift))
+        named[get_community_path(path)].append((path, pk in swift))
     grids = GridMap()
-    staffed = name_workers(set(grids.by_path.values()), local_day(now))
+    staffed = get_grid_worker_names(set(grids.by_path.values()), to_local_date(now))
     found = []
     for place in places:
         here, all_ = named.get(place.path, []), doors.get(place.path, [])
@@ -178,13 +184,13 @@ def measured(places: Iterable[Place], now: datetime) -> list[Near]:
 
 def open_asks(viewer: Viewer) -> QuerySet[Ask]:
     """Return the unanswered contact requests that the viewer may see, oldest first."""
-    rows = gate.visible(Ask.objects.filter(answered_at=None, person__left_on=None), viewer, "list")
+    rows = gate.filter_visible(Ask.objects.filter(answered_at=None, person__left_on=None), viewer, "list")
     return rows.select_related("contact", "person__place").order_by("asked_at", "pk")
 
 
 def opened(viewer: Viewer) -> QuerySet[Emergency]:
     """Return the viewer's own unexpired emergency accesses, and those in the places the viewer reviews."""
-    rows = gate.visible(Emergency.objects.all(), viewer, "list")
+    rows = gate.filter_visible(Emergency.objects.all(), viewer, "list")
     return rows.select_related("person__place").order_by("-opened_at", "-pk")
 
 

@@ -95,7 +95,7 @@ def alone(viewer: Viewer) -> QuerySet[Assessment]:
 
 def to_confirm(viewer: Viewer) -> QuerySet[Visit]:
     """Return the visits that await confirmation, oldest first, except those that the viewer recorded."""
-    rows = gate.visible(Visit.objects.all(), viewer, "confirm")
+    rows = gate.filter_visible(Visit.objects.all(), viewer, "confirm")
     who = identity(viewer)
     rows = rows.exclude(recorder=who).exclude(began_by=who)
     return rows.select_related("pair__person__place", "pair__helper__person").order_by("ended_at", "pk")

@@ -18,7 +18,7 @@ def select_stops(viewer: Viewer) -> QuerySet[Stop]:
     pairs = Pair.objects.filter(person=OuterRef("person"), began_at__isnull=False)
     paired = Exists(pairs.filter(Q(state=Pair.State.ACTIVE) | Q(ended_at__gte=OuterRef("round__made_at"))))
     rows = Stop.objects.annotate(paired=paired).filter(here | DONE, person__merged_into=None)
-    return gate.visible(rows, viewer, "list")
+    return gate.filter_visible(rows, viewer, "list")
 
 
 def select_open_stops(viewer: Viewer) -> QuerySet[Stop]:
@@ -28,4 +28,6 @@ def select_open_stops(viewer: Viewer) -> QuerySet[Stop]:
 
 def select_visits(viewer: Viewer) -> QuerySet[Stop]:
     """Return the stops of visiting rounds at which the resident was met."""
-    return gate.visible(Stop.objects.filter(round__kind=Round.Kind.VISIT, outcome=Stop.Outcome.REACHED), viewer, "list")
+    return gate.filter_visible(
+        Stop.objects.filter(round__kind=Round.Kind.VISIT, outcome=Stop.Outcome.REACHED), viewer, "list"
+    )

@@ -11,8 +11,8 @@ from mulin.apps.care.actions.needing import MOST
 from mulin.apps.care.models import OPEN, Assessment, Helper, Pair
 from mulin.apps.care.queries.matching import kept_apart
 from mulin.apps.care.queries.walking import TOO_FAR_S, building, find_unmeasured, seconds
-from mulin.core.places.queries import community_path
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.days import to_local_date
 
 
 class Candidate(NamedTuple):
@@ -37,11 +37,11 @@ def candidates(pair: Pair, now: datetime) -> list[Candidate]:
     Walks are in seconds. Helpers with spare capacity come before those who would have to take one household
     more than usual (`full`).
     """
-    person, today = pair.person, local_day(now)
+    person, today = pair.person, to_local_date(now)
     first, last = pair.helper.away_from or today, pair.helper.away_until or today
     rows = (
         Helper.objects.filter(left_at=None, person__left_on=None, trained_until__gte=max(first, today))
-        .filter(person__place_path__startswith=community_path(person.place_path))
+        .filter(person__place_path__startswith=get_community_path(person.place_path))
         .exclude(person=person)
         .exclude(away_from__lte=last, away_until__gte=first)
         .exclude(pk__in=person.care_pairs.filter(state__in=OPEN).values("helper"))

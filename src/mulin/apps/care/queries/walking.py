@@ -12,8 +12,8 @@ import numpy as np
 from numpy.typing import NDArray
 
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import community_path
-from mulin.core.places.walking import ground
+from mulin.core.places.queries import get_community_path
+from mulin.core.places.walking import load_walking_map
 from mulin.engines import reach
 
 FARTHEST_S = 1800
@@ -36,18 +36,18 @@ def by_address(one: str, other: str) -> int:
         return SAME_BUILDING_S
     if one.rsplit("/", 2)[0] == other.rsplit("/", 2)[0]:
         return SAME_PART_S
-    return SAME_COMMUNITY_S if community_path(one) == community_path(other) else -1
+    return SAME_COMMUNITY_S if get_community_path(one) == get_community_path(other) else -1
 
 
 def find_unmeasured(buildings: Iterable[str], now: datetime) -> frozenset[str]:
     """Return the buildings that are not on the map, for which `seconds` can only estimate."""
-    known = ground(now)
+    known = load_walking_map(now)
     return frozenset(path for path in buildings if not (known and known.is_connected(path)))
 
 
 def seconds(homes: Sequence[str], helpers: Sequence[str], now: datetime) -> NDArray[np.int64]:
     """Return the homes-by-helpers matrix of an adult's walking seconds from each helper; -1 beyond half an hour."""
-    known = ground(now)
+    known = load_walking_map(now)
     placed = {
         path: number
         for path, number in (known.number if known else {}).items()

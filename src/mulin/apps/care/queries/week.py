@@ -13,7 +13,7 @@ from mulin.apps.care.queries.pairs import RUNNING, WITH, arranged, needs_of, to_
 from mulin.apps.care.rules.codes import NEEDS, SLOTS, split
 from mulin.core.gate import Viewer
 from mulin.core.people import availability
-from mulin.core.records.days import ZONE, end_of, local_day, midnight
+from mulin.core.records.days import ZONE, end_of_day, start_of_day, to_local_date
 from mulin.engines.pairing import Slot, Wish, rota
 
 WEEK, SATURDAY, MINUTES = 7, 5, 60
@@ -29,15 +29,17 @@ class Proposed:
     service: str
 
 
-def coming(people: Collection[int], first: datetime, last: datetime) -> list[availability.Span]:
+def coming(people: Collection[int], first: datetime, last: datetime) -> list[availability.BusyPeriod]:
     """Return the visits and absences of these people between two moments, for checking availability."""
     rows = Visit.objects.filter(
         pair__helper__person__in=people, state__in=RUNNING, starts_at__lt=last, ends_at__gt=first
     )
     said = rows.values_list("pair__helper__person", "starts_at", "ends_at", "uuid")
-    away = Helper.objects.filter(person__in=people, away_from__lte=local_day(last), away_until__gte=local_day(first))
-    return [availability.Span(person, starts, ends, str(uuid)) for person, starts, ends, uuid in said] + [
-        availability.Span(person, midnight(since), end_of(until), away=True)
+    away = Helper.objects.filter(
+        person__in=people, away_from__lte=to_local_date(last), away_until__gte=to_local_date(first)
+    )
+    return [availability.BusyPeriod(person, starts, ends, str(uuid)) for person, starts, ends, uuid in said] + [
+        availability.BusyPeriod(person, start_of_day(since), end_of_day(until), away=True)
         for person, since, until in away.values_list("person", "away_from", "away_until")
         if since and until
     ]
@@ -70,7 +72,7 @@ def proposed(pairs: list[Pair], today: date) -> list[Proposed]:
     counted = Visit.objects.filter(pair__in=pairs).values_list("pair").annotate(n=Count("pk"))
     before: dict[int, int] = dict(counted.order_by())
     hour, times = timedelta(minutes=MINUTES), [at for _slot, _code, at in slots.values()]
-    taken = availability.spans({row.helper.person_id for row in pairs}, min(times), max(times) + hour)
+    taken = availability.list_busy_periods({row.helper.person_id for row in pairs}, min(times), max(times) + hour)
     by_ref, wishes = {str(row.uuid): row for row in pairs}, []
     for name, row in by_ref.items():
         home = known[row.person_id]
@@ -81,10 +83,10 @@ def proposed(pairs: list[Pair], today: date) -> list[Proposed]:
             for slot, (_slot, code, at) in slots.items()
             if (not wanted or code in wanted)
             and (not can or code in can)
-            and row.includes(local_day(at))
+            and row.includes(to_local_date(at))
             and not any(span.starts < at + hour and at < span.ends for span in taken[row.helper.person_id])
         ]
-        in_time = [slot for slot in suits if local_day(slots[slot][2]) <= last]
+        in_time = [slot for slot in suits if to_local_date(slots[slot][2]) <= last]
         wishes.append(Wish(str(row.helper_id), name, 1, frozenset(in_time or suits), risk=home.risk))
     found = []
     for duty in rota(wishes, [slot for slot, _code, _at in slots.values()]).duties:

@@ -13,9 +13,9 @@ from mulin.apps.care.actions import absence
 from mulin.apps.care.forms.visits import AwayForm
 from mulin.apps.care.models import Helper
 from mulin.core import gate
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
-from mulin.core.submit import status, submit
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
+from mulin.core.submit import get_form_status_code, refusal_as_form_error
 
 
 def away_page(request: Request, helper: Helper, *, back: str) -> HttpResponse:
@@ -25,22 +25,24 @@ def away_page(request: Request, helper: Helper, *, back: str) -> HttpResponse:
         absence.come_back(helper=helper, by=by, now=now)
         messages.success(request, _("销假了，结对照旧。"))
         return redirect(back)
-    initial = {"first_on": helper.away_from or local_day(now), "last_on": helper.away_until}
+    initial = {"first_on": helper.away_from or to_local_date(now), "last_on": helper.away_until}
     form = AwayForm(request.POST or None, initial=initial)
     if form.is_valid():
-        with submit(form):
+        with refusal_as_form_error(form):
             absence.go_away(helper=helper, by=by, now=now, **form.cleaned_data)
             messages.success(request, _("请好假了。社区会告诉邻居，再找人替班。"))
             return redirect(back)
     context = {"helper": helper, "form": form, "back": back}
-    return render(request, "care/away.html", context, status=status(request))
+    return render(request, "care/away.html", context, status=get_form_status_code(request))
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def away(request: Request) -> HttpResponse:
     """Let the signed-in helper record or cancel an absence."""
     viewer = request.viewer
     if not viewer.person:
         raise Http404
-    helper = gate.get(Helper.objects.select_related("person"), viewer, "read", person__uuid=viewer.person)
+    helper = gate.get_visible_or_404(
+        Helper.objects.select_related("person"), viewer, "read", person__uuid=viewer.person
+    )
     return away_page(request, helper, back=reverse("care:mine"))

@@ -128,5 +128,5 @@ def do(*, pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
 def say_planned(request: Request, at: datetime) -> None:
     """Show the message that a visit is planned, and other apps' warnings about that day."""
     messages.success(request, _("约好了。"))
-    for said in availability.remarks(at):
+    for said in availability.list_booking_remarks(at):
         messages.warning(request, said)

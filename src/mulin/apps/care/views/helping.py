@@ -19,26 +19,26 @@ from mulin.apps.care.queries.near import hers
 from mulin.apps.care.rules.codes import OUTCOMES
 from mulin.apps.care.views.doing import alarm, do, say_planned
 from mulin.core import gate, storage
-from mulin.core.access.actions.looks import look
-from mulin.core.pages import Request, page
+from mulin.core.access.actions.looks import log_access
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day
-from mulin.core.submit import press, status, submit
+from mulin.core.records.days import to_local_date
+from mulin.core.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
 VISITING = gettext_noop("上门帮扶")
 
 
-@page(signed_in=True)
+@declare_page_access(signed_in=True)
 def mine(request: Request) -> HttpResponse:
     """Show whom the viewer helps, who helps the viewer, and what awaits the viewer's answer."""
     viewer, now = request.viewer, timezone.now()
     if not viewer.person:
         raise Http404
     helped = queries.whom_i_help(viewer)
-    with look(subjects=[row.person.uuid for row in helped], field="care", purpose=VISITING, by=viewer, now=now):
+    with log_access(subjects=[row.person.uuid for row in helped], field="care", purpose=VISITING, by=viewer, now=now):
         context = {
-            "today": local_day(now),
-            "helped": queries.told(helped, local_day(now)),
+            "today": to_local_date(now),
+            "helped": queries.told(helped, to_local_date(now)),
             "asked": queries.asked(viewer),
             **queries.my_pairs(viewer, now),
             "contacts": hers(Person.objects.get(uuid=viewer.person)),
@@ -53,7 +53,7 @@ def _own(request: Request, uuid: UUID) -> Pair:
     """Return a pair that the viewer is in or is asked to join; raise 404 for anybody else."""
     viewer = request.viewer
     rows = Pair.objects.select_related("person", "helper__person").filter(uuid=uuid)
-    found = gate.visible(rows, viewer, "read").first() or gate.visible(rows, viewer, "asked").first()
+    found = gate.filter_visible(rows, viewer, "read").first() or gate.filter_visible(rows, viewer, "asked").first()
     if found is None and viewer.person:  # she can still answer for a visit after the pair has ended
         found = rows.filter(person__uuid=viewer.person).first()
     if found is None or not viewer.person:
@@ -61,54 +61,54 @@ def _own(request: Request, uuid: UUID) -> Pair:
     return found
 
 
-@page(signed_in=True, get=False, post=True)
+@declare_page_access(signed_in=True, get=False, post=True)
 def act(request: Request, uuid: UUID) -> HttpResponse:
     """Handle a resident's or helper's button on their own pair."""
-    with press(request, messages.WARNING):
+    with refusal_as_message(request, messages.WARNING):
         said = do(pair=_own(request, uuid), data=request.POST, by=request.viewer, now=timezone.now())
         messages.success(request, said)
     return redirect("care:mine")
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def plan(request: Request, uuid: UUID) -> HttpResponse:
     """Let a helper plan the next visit."""
     viewer, now = request.viewer, timezone.now()
     pair = next((row for row in queries.whom_i_help(viewer) if row.uuid == uuid), None)
     if pair is None:
         raise Http404
-    with look(subjects=[pair.person.uuid], field="care", purpose=VISITING, by=viewer, now=now):
+    with log_access(subjects=[pair.person.uuid], field="care", purpose=VISITING, by=viewer, now=now):
         needs = queries.needs(pair)
     form = PlanForm(request.POST or None, needs=needs)
     if form.is_valid():
-        with submit(form):
+        with refusal_as_form_error(form):
             visits.plan(pair=pair, by=viewer, now=now, **form.cleaned_data)
             say_planned(request, form.cleaned_data["starts_at"])
             return redirect("care:mine")
-    return render(request, "care/plan.html", {"form": form, "pair": pair}, status=status(request))
+    return render(request, "care/plan.html", {"form": form, "pair": pair}, status=get_form_status_code(request))
 
 
-@page(signed_in=True)
+@declare_page_access(signed_in=True)
 def face(request: Request, uuid: UUID) -> HttpResponse:
     """Return a helper's portrait to the residents being helped and to care workers."""
     viewer = request.viewer
-    row = gate.get(Helper.objects.select_related("photo"), viewer, "read", uuid=uuid)
-    data = storage.read(row.photo.path) if row.photo else None
+    row = gate.get_visible_or_404(Helper.objects.select_related("photo"), viewer, "read", uuid=uuid)
+    data = storage.read_file(row.photo.path) if row.photo else None
     if data is None:
         raise Http404
     return HttpResponse(data, content_type="image/jpeg", headers={"Cache-Control": "private, no-store"})
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def here(request: Request, code: str) -> HttpResponse:
     """Let a helper check in or out with the code on a door card; anybody not paired with that door gets a 404."""
     viewer, now = request.viewer, timezone.now()
     pair = queries.at_door(viewer, code)
     if pair is None:
         raise Http404
-    visit = queries.today(pair, local_day(now))
+    visit = queries.today(pair, to_local_date(now))
     if request.method == "POST":
-        with press(request, messages.WARNING):
+        with refusal_as_message(request, messages.WARNING):
             after = visits.scan(visit=visit, outcome=request.POST.get("outcome", ""), by=viewer, now=now)
             if after.state == Visit.State.BEGUN:
                 messages.success(request, _("记下了：到了。走的时候再扫一次。"))
@@ -116,5 +116,5 @@ def here(request: Request, code: str) -> HttpResponse:
             messages.success(request, alarm(after) or _("谢谢您。还要有第三个人核实，时间才算数。"))
             return redirect("care:mine")
         return redirect("care:here", code)
-    with look(subjects=[pair.person.uuid], field="care", purpose=VISITING, by=viewer, now=now):
+    with log_access(subjects=[pair.person.uuid], field="care", purpose=VISITING, by=viewer, now=now):
         return render(request, "care/here.html", {"pair": pair, "visit": visit, "outcomes": OUTCOMES})

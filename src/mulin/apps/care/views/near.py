@@ -13,17 +13,17 @@ from django.utils.translation import gettext as _
 from mulin.apps.care.actions.near import ask as ask_contact
 from mulin.apps.care.queries import near as queries
 from mulin.apps.care.queries.mine import helpers_of
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
-from mulin.core.people.queries import herself
-from mulin.core.places.queries import communities
-from mulin.core.submit import press
+from mulin.core.people.queries import get_signed_in_resident
+from mulin.core.places.queries import list_communities
+from mulin.core.submit import refusal_as_message
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def near(request: Request) -> HttpResponse:
     """Show the contacts of a chosen community or the viewer's own, with the viewer's helpers and contacts first."""
-    every, viewer = list(communities()), request.viewer
+    every, viewer = list(list_communities()), request.viewer
     chosen = next((place for place in every if place.code == request.GET.get("community")), None)
     chosen = chosen or next((place for place in every if place.path == viewer.home), None)
     me = Person.objects.filter(uuid=viewer.person).first() if chosen and chosen.path == viewer.home else None
@@ -39,13 +39,13 @@ def near(request: Request) -> HttpResponse:
     return render(request, "care/near.html", context)
 
 
-@page(signed_in=True, get=False, post=True)
+@declare_page_access(signed_in=True, get=False, post=True)
 def ask(request: Request, uuid: UUID) -> HttpResponse:
     """Let the signed-in resident ask a contact to get in touch."""
     viewer = request.viewer
-    person = herself(viewer)
+    person = get_signed_in_resident(viewer)
     contact = queries.get_contact(uuid, person, viewer)
-    with press(request, messages.WARNING):
+    with refusal_as_message(request, messages.WARNING):
         ask_contact(contact=contact, person=person, by=viewer, now=timezone.now())
         messages.success(request, _("说好了，%(name)s一天之内联系您。") % {"name": contact.name})
     return redirect("care:mine")

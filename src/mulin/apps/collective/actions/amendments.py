@@ -17,7 +17,7 @@ from mulin.apps.collective.models import Amendment, Contract
 from mulin.apps.collective.rules import rent
 from mulin.apps.collective.wording import day, yuan
 from mulin.core.gate import Viewer
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 Kind, State = Amendment.Kind, Amendment.State
 
@@ -30,25 +30,25 @@ def _describe(row: Amendment) -> dict[str, Any]:
 def check(row: Amendment) -> None:
     """Refuse an amendment that does not fit the current terms of its contract."""
     lease = row.contract
-    need(lease.earns, _("只有履行中或者履行过的租赁合同才能减免、变更。"))
+    require(lease.earns, _("只有履行中或者履行过的租赁合同才能减免、变更。"))
     later = list(queries.dues(lease, row.first)) if row.first else []
     if row.fen or row.kind == Kind.REMISSION:
-        need(later and later[0].day == row.first, _("这份合同在那一天没有租金到期。"))
+        require(later and later[0].day == row.first, _("这份合同在那一天没有租金到期。"))
     if row.kind == Kind.REMISSION:
         most = sum(one.fen for one in later)
-        need(0 < row.fen <= most, _("从这一期起的租金一共只有 %(most)s。") % {"most": yuan(most)})
+        require(0 < row.fen <= most, _("从这一期起的租金一共只有 %(most)s。") % {"most": yuan(most)})
         return
-    need(row.fen or row.ends_on, _("请写新的年租金，或者新的到期日期。"))
+    require(row.fen or row.ends_on, _("请写新的年租金，或者新的到期日期。"))
     if row.first:
-        need(row.first > queries.arrears_day(lease), _("旧账转来的欠租只能减免。"))
+        require(row.first > queries.arrears_day(lease), _("旧账转来的欠租只能减免。"))
     if row.ends_on:
         longest = rent.last_day(lease.starts_on, rent.LONGEST_YEARS)
         said = _("租期不能超过二十年（《民法典》第 705 条），最晚到%(day)s。") % {"day": day(longest)}
-        need(row.ends_on <= max(longest, lease.ends_on), said)
-        need(row.ends_on >= (row.first or lease.starts_on), _("结束的日子要在开始的日子以后。"))
+        require(row.ends_on <= max(longest, lease.ends_on), said)
+        require(row.ends_on >= (row.first or lease.starts_on), _("结束的日子要在开始的日子以后。"))
         need_free(lease, row.ends_on)
     terms = replace(lease.terms, ends_on=row.ends_on or lease.ends_on, yearly=row.fen or lease.yearly)
-    need(rent.yearly_on(terms, terms.ends_on) < MOST_FEN, _("照这个涨法租金大得不像话，请核对。"))
+    require(rent.yearly_on(terms, terms.ends_on) < MOST_FEN, _("照这个涨法租金大得不像话，请核对。"))
 
 
 def draft(
@@ -68,7 +68,7 @@ def draft(
         if held.is_replay:
             return
         need_other_hands(contract, by)
-        need(not queries.pending_amendment(contract), _("这份合同还有一项变更没有决定。请等它生效，或者先撤回。"))
+        require(not queries.pending_amendment(contract), _("这份合同还有一项变更没有决定。请等它生效，或者先撤回。"))
         order = contract.amendments.aggregate(last=Max("order", default=0))["last"] + 1
         facts = {"first": first if fen else None, "fen": fen, "ends_on": None if kind == Kind.REMISSION else ends_on}
         row = Amendment(contract=contract, order=order, kind=kind, why=why, **facts)
@@ -81,7 +81,7 @@ def withdraw(*, contract: Contract, why: str, by: Viewer, now: datetime, key: st
     """Withdraw a contract's pending amendment. An applied one ends only when its resolution is revoked."""
     with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            need(drop_pending(held, contract, why), _("没有等待决定的变更。"))
+            require(drop_pending(held, contract, why), _("没有等待决定的变更。"))
 
 
 def _settle(lease: Contract) -> None:

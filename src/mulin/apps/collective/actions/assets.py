@@ -12,8 +12,8 @@ from django.utils.translation import gettext as _
 from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.apps.collective.models import Asset, Books, Contract
 from mulin.core.gate import Viewer
-from mulin.core.places.normal import name_key
-from mulin.core.refusals import Refusal, need
+from mulin.core.places.normal import build_name_key
+from mulin.core.refusals import Refusal, require
 
 CHANGING = ("code", "name", "kind", "area", "fen", "where", "state", "keeper", "missing_on")
 
@@ -26,30 +26,30 @@ class Inventory:
         self._coded: dict[str, list[Asset]] = defaultdict(list)  # each of the accountant's forms may have a number 1
         self._named: dict[str, list[Asset]] = defaultdict(list)
         for row in self.rows:
-            self._named[name_key(row.name)].append(row)
-            self._coded[name_key(row.code)].append(row)
+            self._named[build_name_key(row.name)].append(row)
+            self._coded[build_name_key(row.code)].append(row)
 
     def list_by_code(self, code: str) -> list[Asset]:
         """Return the assets with this code; an empty code matches none."""
-        return self._coded.get(name_key(code), []) if name_key(code) else []
+        return self._coded.get(build_name_key(code), []) if build_name_key(code) else []
 
     def list_by_name(self, name: str) -> list[Asset]:
         """Return the assets with this name."""
-        return self._named.get(name_key(name), [])
+        return self._named.get(build_name_key(name), [])
 
     def find_matching_asset(self, code: str, name: str, where: str) -> Asset | None:
         """Return the asset matching a code, else a name and optional location; refuse an ambiguous match."""
         if coded := self.list_by_code(code):
-            coded = [row for row in coded if name_key(row.name) == name_key(name)] or coded
+            coded = [row for row in coded if build_name_key(row.name) == build_name_key(name)] or coded
             names = _("、").join(row.name for row in coded[:5])
-            need(
+            require(
                 len(coded) == 1,
                 _("编号是“%(code)s”的资产不止一项（%(names)s），请写名称。") % {"code": code, "names": names},
             )
             return coded[0]
         found = [row for row in self.list_by_name(name) if not (code and row.code)]
         if where:
-            there = [row for row in found if name_key(row.where) == name_key(where)]
+            there = [row for row in found if build_name_key(row.where) == build_name_key(where)]
             found = there or [row for row in found if not row.where]
         if len(found) > 1:
             raise Refusal(_("叫“%(name)s”的资产不止一项，请写编号。") % {"name": name})
@@ -101,7 +101,7 @@ def answer(
         if held.is_replay:
             return
         if state == Asset.State.GONE:
-            need(note.strip(), _("请写明怎么处置的、凭哪个决议。"))
+            require(note.strip(), _("请写明怎么处置的、凭哪个决议。"))
             running = Contract.objects.filter(assets__in=assets, state=Contract.State.SIGNED, ends_on__gte=held.today)
             if one := running.first():
                 facts = {"what": one.what, "number": one.thread.number}

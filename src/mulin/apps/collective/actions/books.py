@@ -13,35 +13,35 @@ from mulin.apps.collective.models import ELSEWHERE, OPENING, Books, LocalRule
 from mulin.apps.collective.policies import VERB
 from mulin.apps.collective.rules import rent
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.actions import found_group
-from mulin.core.groups.models import Group, Kind
+from mulin.core.groups.actions import create_group
+from mulin.core.groups.models import Group, GroupKind
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key
-from mulin.core.places.permission import need_at
+from mulin.core.places.normal import build_name_key
+from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency, money
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import writing
-from mulin.core.refusals import need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import require
 
-GROUPS = (Kind.COLLECTIVE, Kind.OWNERS)
+GROUPS = (GroupKind.COLLECTIVE, GroupKind.OWNERS)
 PLACES = (PlaceKind.VILLAGE, PlaceKind.COMMUNITY, PlaceKind.HAMLET, PlaceKind.COMPOUND)
 
 
 def open_books(*, place: Place, kind: str, name: str, by: Viewer, now: datetime, months: int = 3) -> Books:
     """Open the named group's books, founding the group if needed; return existing books unchanged."""
-    need_at(by, VERB, place.path)
-    need(kind in GROUPS and place.kind in PLACES, _("没有这一类组织。"))
-    with writing(by=by, now=now) as writer:
+    require_permission_at(by, VERB, place.path)
+    require(kind in GROUPS and place.kind in PLACES, _("没有这一类组织。"))
+    with write_to_register(by=by, now=now) as writer:
         # There may be no group or books to lock yet, so concurrent openings queue on the place.
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)
-        group = Group.objects.filter(place=place, kind=kind, name_key=name_key(name), ended_on=None).first()
+        group = Group.objects.filter(place=place, kind=kind, name_key=build_name_key(name), ended_on=None).first()
         if group is None:
             key = f"{place.path}{kind}{Group.objects.filter(place=place, kind=kind).count() + 1}"[-60:]
-            group = found_group(key=key, kind=kind, name=name, place=place, by=by, now=now)
+            group = create_group(key=key, kind=kind, name=name, place=place, by=by, now=now)
         if there := Books.objects.filter(group=group).first():
             return there
-        today = local_day(now)
+        today = to_local_date(now)
         books = Books(
             group=group, place_path=place.path, months=months, opened_on=today, next_on=rent.period(today, months)[1]
         )
@@ -59,29 +59,29 @@ def set_months(*, books: Books, months: int, by: Viewer, now: datetime, key: str
             held.save_with_entry(books, "books_changed")
 
 
-def record(*, books: Books, sums: Sequence[money.Sum], by: Viewer, now: datetime, key: str = "") -> None:
+def record(*, books: Books, sums: Sequence[money.MoneyLineInput], by: Viewer, now: datetime, key: str = "") -> None:
     """Record income and spending on the books; rent and payouts are refused, as they have their own threads."""
     with books_transaction(books, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        need(all(one.kind not in ELSEWHERE for one in sums), _("租金请记在它的合同上。"))
+        require(all(one.kind not in ELSEWHERE for one in sums), _("租金请记在它的合同上。"))
         if any(one.kind == OPENING for one in sums):
-            there = money.standing(money.lines(books.thread).filter(kind=OPENING))
-            need(not there, _("开始记账时的结余已经记过了。记错了请先冲销。"))
-        money.record(books.thread, sums, by=by, now=now)
+            there = money.list_unreversed_lines(money.list_money_lines(books.thread).filter(kind=OPENING))
+            require(not there, _("开始记账时的结余已经记过了。记错了请先冲销。"))
+        money.record_money_lines(books.thread, sums, by=by, now=now)
 
 
 def counter(*, books: Books, line: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Reverse a mistaken line of income or spending with a counter-entry."""
     with books_transaction(books, by=by, now=now):
-        money.counter(books.thread, line, why=why, by=by, now=now, key=key)
+        money.reverse_money_line(books.thread, line, why=why, by=by, now=now, key=key)
 
 
 def set_rule(*, starts_on: date, source: str, by: Viewer, now: datetime, key: str = "", **figures: int) -> None:
     """Store dated local thresholds with their source. The row never changes, so no register entry is written."""
     if by.ref != SYSTEM.ref and not by.can_somewhere("rules.set"):
         raise Http404
-    need(starts_on >= local_day(now), _("新的规定最早从今天算起。"))
-    with writing(by=by, now=now):
-        if idempotency.claim(key, now=now) is None:
+    require(starts_on >= to_local_date(now), _("新的规定最早从今天算起。"))
+    with write_to_register(by=by, now=now):
+        if idempotency.claim_form_token(key, now=now) is None:
             LocalRule.objects.create(starts_on=starts_on, source=source, set_by=by.ref, **figures)

@@ -16,14 +16,14 @@ from mulin.apps.collective.models import RENT, Amendment, Asset, Books, Contract
 from mulin.apps.collective.rules import law, rent
 from mulin.apps.collective.wording import day, yuan
 from mulin.core.gate import Viewer
-from mulin.core.groups.queries import officers
+from mulin.core.groups.queries import list_office_holders
 from mulin.core.meetings import queries as meetings
 from mulin.core.meetings.models import Meeting
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 from mulin.core.records import attachments, money
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
-from mulin.core.refusals import Refusal, need
+from mulin.core.refusals import Refusal, require
 
 State, Ground = Contract.State, Contract.Ground
 Written = tuple[Contract, Sequence[Asset]]
@@ -35,17 +35,17 @@ class Lettings:
 
     def __init__(self, books: Books, today: date) -> None:
         self.books, self.today = books, today
-        self.board = [office.holder_name for office in officers(books.group, today)]
+        self.board = [office.holder_name for office in list_office_holders(books.group, today)]
         self.of: dict[int, list[Contract]] = defaultdict(list)
         for row in books.contracts.filter(state=State.SIGNED).annotate(asset=F("assets")).select_related("thread"):
             self.of[row.asset].append(row)
 
     def validate_and_reserve(self, row: Contract, assets: Sequence[Asset]) -> None:
         """Refuse an invalid contract; otherwise fill in its derived fields and mark its assets as leased."""
-        need(assets, _("请选租的是哪些资产。"))
-        need(OLDEST <= row.starts_on < row.ends_on, _("结束的日子要在开始的日子以后。"))
-        need(row.ends_on.year - row.starts_on.year <= LONGEST_LISTED, _("请核对起止的年份。"))
-        need(rent.yearly_on(row.terms, row.ends_on) < MOST_FEN, _("照这个涨法租金大得不像话，请核对。"))
+        require(assets, _("请选租的是哪些资产。"))
+        require(OLDEST <= row.starts_on < row.ends_on, _("结束的日子要在开始的日子以后。"))
+        require(row.ends_on.year - row.starts_on.year <= LONGEST_LISTED, _("请核对起止的年份。"))
+        require(rent.yearly_on(row.terms, row.ends_on) < MOST_FEN, _("照这个涨法租金大得不像话，请核对。"))
         self._validate_legal_basis(row, assets)
         taken = [] if row.state == State.DROPPED else assets  # an old contract that is listed as ended takes nothing
         for asset in taken:
@@ -58,7 +58,11 @@ class Lettings:
             row.what = _cut("、".join(asset.name for asset in assets), 120)
             row.kind = kinds.pop() if len(kinds) == 1 else ""
             row.area = sum(asset.area for asset in assets) if all(asset.area for asset in assets) else 0
-        named = (name for name in self.board if len(name_key(name)) > 1 and name_key(name) in name_key(row.tenant))
+        named = (
+            name
+            for name in self.board
+            if len(build_name_key(name)) > 1 and build_name_key(name) in build_name_key(row.tenant)
+        )
         row.insider = row.insider or next(named, "")
         for asset in taken:
             self.of[asset.pk].append(row)
@@ -66,7 +70,7 @@ class Lettings:
     def _validate_legal_basis(self, row: Contract, assets: Sequence[Asset]) -> None:
         if row.ground == Ground.HOUSEHOLDS:
             farmed = all(asset.kind in {Asset.Kind.LAND, Asset.Kind.POND} for asset in assets)
-            need(farmed and self.books.has_members, _("只有村里的土地和水面才有家庭承包。"))
+            require(farmed and self.books.has_members, _("只有村里的土地和水面才有家庭承包。"))
         elif row.ground == Ground.BEFORE:
             if (row.signed_on or row.starts_on) > self.books.opened_on:
                 said = _("这里从%(day)s起记账，以后签的合同不能当作旧合同登记：请起草，等决议生效再签。")
@@ -74,8 +78,8 @@ class Lettings:
         else:
             said = _("租期不能超过二十年（《民法典》第 705 条），最晚到%(day)s。")
             latest = rent.last_day(row.starts_on, rent.LONGEST_YEARS)
-            need(not rent.is_too_long(row.terms), said % {"day": day(latest)})
-            need(all(asset.state != Asset.State.GONE for asset in assets), _("已经处置的资产不能出租。"))
+            require(not rent.is_too_long(row.terms), said % {"day": day(latest)})
+            require(all(asset.state != Asset.State.GONE for asset in assets), _("已经处置的资产不能出租。"))
 
 
 def _cut(text: str, most: int) -> str:
@@ -128,8 +132,8 @@ def find_older_arrears(row: Contract, arrears: int, today: date) -> int:
     """Return the part of the old books' arrears that predates the tracked periods, so none is owed twice."""
     followed = rent.balance(rent.dues(row.terms, row.counts_from), {}, today - rent.DAY).owed
     said = _("照“已交至”算，欠租已经有 %(owed)s，比写的多。请核对；交了一部分的，欠租空着，登记以后再记一笔。")
-    need(not arrears or arrears >= followed, said % {"owed": yuan(followed)})
-    need(not arrears or (row.counts_from or today) <= today, _("租金已经交到今天以后，不会还有欠租。请核对。"))
+    require(not arrears or arrears >= followed, said % {"owed": yuan(followed)})
+    require(not arrears or (row.counts_from or today) <= today, _("租金已经交到今天以后，不会还有欠租。请核对。"))
     return arrears and arrears - followed
 
 
@@ -173,8 +177,10 @@ def is_small(row: Contract, rule: LocalRule) -> bool:
 def _stood_aside(row: Contract) -> bool:
     """Return whether the board member linked to the tenant declared a conflict on the contract's item."""
     meeting = Meeting.objects.get(thread__number=row.meeting)
-    seats = [name for name, seat in meetings.state(meeting).seats.items() if row.item in seat.conflicts]
-    return any(name_key(one.name) == name_key(row.insider) for one in meeting.attendance.filter(uuid__in=seats))
+    seats = [name for name, seat in meetings.load_meeting_state(meeting).seats.items() if row.item in seat.conflicts]
+    return any(
+        build_name_key(one.name) == build_name_key(row.insider) for one in meeting.attendance.filter(uuid__in=seats)
+    )
 
 
 def _allowed_from(held: BooksTransaction, row: Contract, minutes: str, minutes_on: date | None, *, aside: bool) -> date:
@@ -182,7 +188,7 @@ def _allowed_from(held: BooksTransaction, row: Contract, minutes: str, minutes_o
     if row.in_force_on:
         since, aside = row.in_force_on, bool(row.insider) and _stood_aside(row)
     else:
-        need(
+        require(
             is_small(row, LocalRule.get_in_force(held.today)),
             _("还没有关于这份合同的生效决议，不能开始。请先交会议决定。"),
         )
@@ -190,7 +196,7 @@ def _allowed_from(held: BooksTransaction, row: Contract, minutes: str, minutes_o
             raise Refusal(_("小额合同凭理事会或业委会的纪要：请写哪天开的会、记在哪里。"))
         since, row.ground, row.minutes, row.decided_on = minutes_on, Ground.MINUTES, minutes, minutes_on
     said = _("%(name)s在本组织任职，又是承租方。纪要里要记着本人回避，这份合同才能签。")
-    need(aside or not row.insider, said % {"name": row.insider})
+    require(aside or not row.insider, said % {"name": row.insider})
     return since
 
 
@@ -212,15 +218,15 @@ def sign(
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        need(row.state == State.DRAFT, _("这份合同已经签了，或者作废了。"))
+        require(row.state == State.DRAFT, _("这份合同已经签了，或者作废了。"))
         need_other_hands(row, by)
-        need(signed_on <= held.today, _("签字的日子不能在将来。"))
-        need(starts_on >= row.starts_on, _("不能比草案上写的更早开始。"))
+        require(signed_on <= held.today, _("签字的日子不能在将来。"))
+        require(starts_on >= row.starts_on, _("不能比草案上写的更早开始。"))
         row.starts_on = starts_on
         Lettings(held.books, held.today).validate_and_reserve(row, list(row.assets.all()))
         since = _allowed_from(held, row, minutes, minutes_on, aside=aside)
         said = _("合同不能倒签：签字和开始的日子都不能早于%(day)s，那天它才获准。")
-        need(min(signed_on, starts_on) >= since, said % {"day": day(since)})
+        require(min(signed_on, starts_on) >= since, said % {"day": day(since)})
         row.state, row.signed_on = State.SIGNED, signed_on
         follow_rent(row, {})
         held.save_with_entry(row, "contract_signed", paper=_keep(row, paper, now), terms=_describe(row))
@@ -228,7 +234,7 @@ def sign(
 
 def _keep(row: Contract, paper: bytes, now: datetime) -> str:
     """Attach a contract's signed copy for staff only, as it bears identity numbers; return its hash."""
-    row.paper = attachments.keep(row.thread, paper, role="contract", audience=Attachment.STAFF, now=now)
+    row.paper = attachments.create_attachment(row.thread, paper, role="contract", audience=Attachment.STAFF, now=now)
     return row.paper.sha256
 
 
@@ -236,7 +242,7 @@ def file_paper(*, contract: Contract, paper: bytes, by: Viewer, now: datetime, k
     """Attach the signed copy to a contract that was entered without one."""
     with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            need(contract.paper is None, _("签字的合同已经存过了。"))
+            require(contract.paper is None, _("签字的合同已经存过了。"))
             held.save_with_entry(contract, "contract_filed", paper=_keep(contract, paper, now))
 
 
@@ -246,10 +252,10 @@ def drop(*, contract: Contract, why: str, by: Viewer, now: datetime, key: str = 
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
         if held.is_replay or row.state == State.DROPPED:
             return
-        need(not row.amendments.filter(state=Amendment.State.APPLIED).exists(), _("会议变更过的合同不能作废。"))
+        require(not row.amendments.filter(state=Amendment.State.APPLIED).exists(), _("会议变更过的合同不能作废。"))
         listed = row.ground in {Ground.BEFORE, Ground.HOUSEHOLDS} and not any(queries.paid(row).values())
-        need(row.state == State.DRAFT or listed, _("签了字或者收过租金的合同不能作废，只能提前终止。"))
-        if listed and (held.today - local_day(row.thread.opened_at)).days > law.MISTAKE_DAYS:
+        require(row.state == State.DRAFT or listed, _("签了字或者收过租金的合同不能作废，只能提前终止。"))
+        if listed and (held.today - to_local_date(row.thread.opened_at)).days > law.MISTAKE_DAYS:
             need_other_hands(row, by)
         row.state, row.why, row.next_due = State.DROPPED, why, None
         drop_pending(held, row, why)
@@ -290,9 +296,11 @@ def end(*, contract: Contract, on: date, why: str, by: Viewer, now: datetime, ke
             return
         need_other_hands(row, by)
         was, agreed = row.ends_on, queries.agreed_end(row)
-        need(row.state == State.SIGNED and row.starts_on <= on <= agreed and on != was, _("终止的日子要在租期以内。"))
+        require(
+            row.state == State.SIGNED and row.starts_on <= on <= agreed and on != was, _("终止的日子要在租期以内。")
+        )
         # Backdating is limited to a month, so that it cannot make overdue rent disappear.
-        need(on > was or on >= rent.public_by(held.today), _("终止的日子最多往回写一个月，免得欠的租金不见了。"))
+        require(on > was or on >= rent.public_by(held.today), _("终止的日子最多往回写一个月，免得欠的租金不见了。"))
         need_free(row, on)
         row.ends_on, row.why, row.agreed_until = (
             (on, why if was == agreed else row.why, agreed) if on < agreed else (on, "", None)
@@ -304,8 +312,8 @@ def end(*, contract: Contract, on: date, why: str, by: Viewer, now: datetime, ke
 
 def need_other_hands(row: Contract, by: Viewer) -> None:
     """Refuse an actor whose name is that of the contract's tenant or of the board member behind the tenant."""
-    hers = name_key(by.name) in {name_key(row.tenant), name_key(row.insider)} - {""}
-    need(not hers, _("自己租的，要由别人来记。"))
+    hers = build_name_key(by.name) in {build_name_key(row.tenant), build_name_key(row.insider)} - {""}
+    require(not hers, _("自己租的，要由别人来记。"))
 
 
 def pay(
@@ -333,8 +341,8 @@ def pay(
         listed = [one for one in unpaid if one.day <= (through or date.max)]
         parts, most = rent.spread(listed, fen), sum(one.fen for one in listed)
         if through:
-            need(through >= due, _("“交到哪一期”不能早于租金期次。"))
-            need(fen <= most, _("这几期一共只差 %(left)s。") % {"left": yuan(most)})
+            require(through >= due, _("“交到哪一期”不能早于租金期次。"))
+            require(fen <= most, _("这几期一共只差 %(left)s。") % {"left": yuan(most)})
         whole = fen <= most and parts == listed[: len(parts)]
         if not (parts and parts[0].day == due and (through or whole)):
             # Book the whole sum on the chosen due date; an overpayment is then refused with the amount left.
@@ -359,13 +367,13 @@ def pay_all(*, books: Books, payments: Sequence[Payment], by: Viewer, now: datet
             need_other_hands(row, by)
             _need_room(row, came, due, fen)
             came[due] = came.get(due, 0) + fen
-            other = f"，由{payer}代交" if payer and name_key(payer) != name_key(row.tenant) else ""
+            other = f"，由{payer}代交" if payer and build_name_key(payer) != build_name_key(row.tenant) else ""
             old = due == queries.arrears_day(row)
             period = "旧账转来的欠租" if old else f"{due.year}年{due.month}月{due.day}日起的租金"
             what = f"{_cut(row.what, 50)}，{period}{other}"
-            line = money.Sum(RENT, fen, on, incoming=True, what=what, about=due.isoformat(), receipt=receipt)
+            line = money.MoneyLineInput(RENT, fen, on, incoming=True, what=what, about=due.isoformat(), receipt=receipt)
             sums.append((row.thread, line))
-        money.record_all(sums, by=by, now=now)
+        money.record_money_for_threads(sums, by=by, now=now)
         for row in rows.values():
             follow_rent(row, paid[row.thread_id])
             row.save(update_fields=["next_due"])
@@ -377,16 +385,16 @@ def _need_room(row: Contract, paid: dict[date, int], due: date, fen: int) -> Non
         raise Refusal(_("这份合同在那一天没有租金到期。"))
     left = whole - paid.get(due, 0)
     twice = _("这一期已经交清了，请看看是不是记重了。真的多交了，请记到下一期。")
-    need(left > 0, twice)
-    need(fen <= left, _("这一期只差 %(left)s。多出来的请记到下一期。") % {"left": yuan(left)})
+    require(left > 0, twice)
+    require(fen <= left, _("这一期只差 %(left)s。多出来的请记到下一期。") % {"left": yuan(left)})
 
 
 def counter(*, contract: Contract, line: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Reverse a rent payment that was recorded by mistake, so that the rent is owed again."""
     with books_transaction(contract.books, contract, by=by, now=now):
         need_other_hands(contract, by)
-        money.counter(contract.thread, line, why=why, by=by, now=now, key=key)
+        money.reverse_money_line(contract.thread, line, why=why, by=by, now=now, key=key)
         paid = queries.paid(contract)
-        need(all(fen >= 0 for fen in paid.values()), _("这笔租金已经退还过。请先冲销退款。"))
+        require(all(fen >= 0 for fen in paid.values()), _("这笔租金已经退还过。请先冲销退款。"))
         follow_rent(contract, paid)
         contract.save(update_fields=["next_due"])

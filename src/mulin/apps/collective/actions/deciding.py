@@ -15,20 +15,20 @@ from mulin.apps.collective.motions import Draft
 from mulin.apps.collective.rules import law
 from mulin.core.events import ResolutionRevoked, ResolutionTookEffect
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.serving import Member
+from mulin.core.groups.serving import ServingMember
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import queries as sittings
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.rules.statutory import ADULT, MEMBER_ASSEMBLY
-from mulin.core.people.ages import find_last_birth_date
-from mulin.core.places.queries import community_of
-from mulin.core.records.days import local_day
-from mulin.core.refusals import attempt, need
+from mulin.core.people.ages import compute_latest_birth_date
+from mulin.core.places.queries import find_community_of_path
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import catch_refusal, require
 
 LIES_OPEN = timedelta(days=MEMBER_ASSEMBLY.material_days)
 
 
-def adults(group: str, day: date) -> list[Member]:
+def adults(group: str, day: date) -> list[ServingMember]:
     """Return a collective's adult members on a day.
 
     A member who comes of age that year and has no recorded birth date must be added by hand.
@@ -36,9 +36,9 @@ def adults(group: str, day: date) -> list[Member]:
     rows = queries.on(Stake.objects.filter(books__group__uuid=group, kind=Stake.Kind.MEMBER), day)
     young = day.year - ADULT
     grown = rows.exclude(person__birth_date=None, person__birth_year__gte=young).exclude(birth_year__gte=young)
-    grown = grown.exclude(person__birth_date__gt=find_last_birth_date(ADULT, day))
+    grown = grown.exclude(person__birth_date__gt=compute_latest_birth_date(ADULT, day))
     grown = grown.select_related("person").order_by("pk")
-    return [Member(row.person, row.name) for row in grown]
+    return [ServingMember(row.person, row.name) for row in grown]
 
 
 def _next_meeting(held: BooksTransaction, codes: tuple[str, ...]) -> Meeting:
@@ -46,12 +46,12 @@ def _next_meeting(held: BooksTransaction, codes: tuple[str, ...]) -> Meeting:
     group, writer = held.books.group, held.writer
     coming = group.meetings.filter(state__in=[Meeting.State.WANTED, Meeting.State.NOTICED])
     for row in coming.exclude(starts_at__lt=writer.now + LIES_OPEN).select_related("thread").order_by("pk"):
-        if row.procedure.partition("@")[0] in codes and not sittings.state(row).notices:
+        if row.procedure.partition("@")[0] in codes and not sittings.load_meeting_state(row).notices:
             return row
-    place = community_of(group.place_path)
+    place = find_community_of_path(group.place_path)
     assert place is not None  # noqa: S101  books are opened only inside one
     title = f"{group.name}：资产和收益"
-    return meetings.open_meeting(
+    return meetings.create_meeting(
         title=title, place=place, procedure=codes[0], convenor=group, by=writer.by, now=writer.now
     )
 
@@ -64,15 +64,15 @@ def _put(held: BooksTransaction, row: Draft, codes: tuple[str, ...], title: str,
     motion = f"表决案：{motions.word_motion(row)}" if purpose == "decide" else ""
     item = meeting.agenda.filter(about=row.thread.number).first()
     if item is None:
-        item = meetings.add_item(**words, **how)
-    elif motion in sittings.state(meeting).items[item.order].material:
+        item = meetings.add_agenda_item(**words, **how)
+    elif motion in sittings.load_meeting_state(meeting).items[item.order].material:
         return meeting
     elif (item.title, item.purpose) != (words["title"], purpose):
-        meetings.correct_item(order=item.order, **words, **how)
+        meetings.correct_agenda_item(order=item.order, **words, **how)
     # The material is stored, so it is written in Chinese whatever language the actor uses.
     with translation.override("zh-hans"):
         text = _material(row, held.today)
-    meetings.send_material(order=item.order, text=f"{motion}\n{text}", **how)
+    meetings.publish_item_material(order=item.order, text=f"{motion}\n{text}", **how)
     return meeting
 
 
@@ -96,8 +96,8 @@ def propose(*, row: Draft, procedure: str, by: Viewer, now: datetime, key: str =
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
         if held.is_replay:
             return Meeting.objects.get(thread__number=held.earlier_result)
-        need(row.state == "draft", translation.gettext("只有草案才要交会议决定。"))
-        need(procedure in motions.list_procedures(row), translation.gettext("请选一种会。"))
+        require(row.state == "draft", translation.gettext("只有草案才要交会议决定。"))
+        require(procedure in motions.list_procedures(row), translation.gettext("请选一种会。"))
         title = row.thread.title
         if isinstance(row, Amendment):
             title += "：减免租金" if row.kind == Amendment.Kind.REMISSION else "：变更"
@@ -108,7 +108,7 @@ def propose(*, row: Draft, procedure: str, by: Viewer, now: datetime, key: str =
 
 def propose_ending(*, now: datetime) -> None:
     """Put each contract that ends within ninety days and has no successor on the next agenda, once."""
-    today = local_day(now)
+    today = to_local_date(now)
     soon = Contract.objects.filter(proposed_on=None, ends_on__range=(today, today + timedelta(days=law.ENDING_DAYS)))
     if not soon.exists():  # as in nearly every tick
         return
@@ -125,7 +125,7 @@ def _may_decide(meeting: Meeting, row: Draft) -> bool:
         return False
     if row.books.has_members:
         return meeting.convenor_id == row.books.group_id
-    return row.books.place_path.startswith(sittings.state(meeting).part)
+    return row.books.place_path.startswith(sittings.load_meeting_state(meeting).part)
 
 
 def _find_obstacle(row: Draft, event: ResolutionTookEffect) -> str:
@@ -135,7 +135,7 @@ def _find_obstacle(row: Draft, event: ResolutionTookEffect) -> str:
         return "motion"
     if not _may_decide(meeting, row):
         return "body"
-    item = sittings.state(meeting).items[event.item]
+    item = sittings.load_meeting_state(meeting).items[event.item]
     # The number of an amendment is its contract's, so only the material shows that it was announced.
     announced = not isinstance(row, Amendment) or motions.word_motion(row) in item.material
     return "" if item.about == row.thread.number and announced else "agenda"
@@ -144,12 +144,12 @@ def _find_obstacle(row: Draft, event: ResolutionTookEffect) -> str:
 def _bind(held: BooksTransaction, row: Draft, event: ResolutionTookEffect) -> str:
     """Apply a resolution to a draft; return the key of the obstacle if that is impossible, else ""."""
     if isinstance(row, Amendment):
-        with attempt() as tried:
+        with catch_refusal() as tried:
             amendments.check(row)
         if tried.refusal:
             return "overtaken"
     row.resolution, row.meeting, row.item, row.revoked = event.number, event.meeting, event.item, False
-    row.decided_on, row.in_force_on = local_day(event.passed_at), held.today
+    row.decided_on, row.in_force_on = to_local_date(event.passed_at), held.today
     if isinstance(row, Amendment):
         amendments.apply(held, row)
         return ""

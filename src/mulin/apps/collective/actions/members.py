@@ -22,9 +22,9 @@ from mulin.core.gate import Viewer
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import direct
 from mulin.core.people.models import Person
-from mulin.core.places.normal import name_key
-from mulin.core.places.queries import community_path
-from mulin.core.refusals import Refusal, need
+from mulin.core.places.normal import build_name_key
+from mulin.core.places.queries import get_community_path
+from mulin.core.refusals import Refusal, require
 
 NO_STAKES, NOT_HER_OWN = gettext_lazy("小区的业主没有份额。"), gettext_lazy("自己的份额和账号要由别人来登记。")
 NO_HOUSEHOLD = gettext_lazy("份额留在户内，要先有户号。")
@@ -35,8 +35,8 @@ CARRIED = ("books", "place_path", "person", "name", "account", "kind", "househol
 
 def account_number(text: str) -> str:
     """Return the digits of a typed bank account or card number; refuse fewer than 8 or more than 32."""
-    digits = re.sub(r"[ -]", "", typed.plain(text))
-    need(not digits or re.fullmatch(r"[0-9]{8,32}", digits), _("银行账号只有数字，8 到 32 位。"))
+    digits = re.sub(r"[ -]", "", typed.normalize_input(text))
+    require(not digits or re.fullmatch(r"[0-9]{8,32}", digits), _("银行账号只有数字，8 到 32 位。"))
     return digits
 
 
@@ -59,8 +59,8 @@ class Rolls:
         if books.pk not in self._named:
             self._named[books.pk] = defaultdict(list)
             for row in books.stakes.filter(starts_on__lt=self._before).order_by("pk"):
-                self._named[books.pk][name_key(row.name)].append(row)
-        return self._named[books.pk][name_key(name)]
+                self._named[books.pk][build_name_key(row.name)].append(row)
+        return self._named[books.pk][build_name_key(name)]
 
     def list_same_member_stakes(self, books: Books, row: Stake) -> list[Stake]:
         """Return the stakes in these books that belong to the same member as `row`.
@@ -77,24 +77,24 @@ class Rolls:
 
     def validate_new_stake(self, books: Books, row: Stake) -> None:
         """Refuse a member's second stake in these books or another village; a hamlet's and its village's coexist."""
-        need(books.has_members, NO_STAKES)
+        require(books.has_members, NO_STAKES)
         row.books, row.place_path = books, books.place_path
-        need(row.kind != Stake.Kind.KEPT or row.household, NO_HOUSEHOLD)
+        require(row.kind != Stake.Kind.KEPT or row.household, NO_HOUSEHOLD)
         if row.kind == Stake.Kind.COLLECTIVE:
-            need(not (row.person_id or row.household or row.account), _("集体股不属于哪个人、哪一户，也没有账号。"))
+            require(not (row.person_id or row.household or row.account), _("集体股不属于哪个人、哪一户，也没有账号。"))
         same = [
             one
             for one in self.list_same_member_stakes(books, row)
             if one.ends_on is None or one.ends_on >= row.starts_on
         ]
-        need(not same, _("%(name)s那时已经在成员名单上了。") % {"name": row.name})
+        require(not same, _("%(name)s那时已经在成员名单上了。") % {"name": row.name})
         self.list_namesakes(books, row.name).append(row)
         if row.person_id is None:
             return
         for other in self.of[row.person_id]:
             if other.ends_on is not None and other.ends_on < row.starts_on:
                 continue
-            if community_path(other.place_path) != community_path(books.place_path):
+            if get_community_path(other.place_path) != get_community_path(books.place_path):
                 said = _("%(name)s已经是%(other)s的成员，不能同时在%(own)s。请先在那边终止，再从第二天起登记。")
                 raise Refusal(said % {"name": row.name, "other": other.books.group.title, "own": books.group.title})
         self.of[row.person_id].append(row)
@@ -103,7 +103,10 @@ class Rolls:
 def _need_other_hands(row: Stake, by: Viewer) -> None:
     """Refuse an actor who holds the stake, or is a namesake: staff logins are seldom linked to a resident."""
     hers = by.person and row.person and str(row.person.uuid) == by.person
-    need(not hers and not ((row.pk or not row.person) and name_key(row.name) == name_key(by.name)), NOT_HER_OWN)
+    require(
+        not hers and not ((row.pk or not row.person) and build_name_key(row.name) == build_name_key(by.name)),
+        NOT_HER_OWN,
+    )
 
 
 def need_free_start(row: Stake, was: date, by: Viewer) -> None:
@@ -120,7 +123,7 @@ def _choose_payees(books: Books, rows: Sequence[Stake]) -> None:
         row.payee = payee is row
         if payee and not row.payee:
             said = _("%(household)s 这一户的钱由%(name)s领，一户只有一个账号。要换，请用“变更银行账号”。")
-            need(row.account in {"", payee.account}, said % {"household": row.household, "name": payee.name})
+            require(row.account in {"", payee.account}, said % {"household": row.household, "name": payee.name})
             row.account = ""
 
 
@@ -143,8 +146,8 @@ def admit(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime, key
 def _tell(held: BooksTransaction, row: Stake, text: str) -> None:
     if row.person and row.person.left_on is None:
         said = f"{held.books.group.name}：{text}有异议请到服务台说。"
-        drafts, about = [direct.to_person(row.person)], held.books.thread.number
-        notifications.tell(app=direct.APP, about=about, text=said, drafts=drafts, now=held.writer.now)
+        drafts, about = [direct.build_person_addressee(row.person)], held.books.thread.number
+        notifications.queue_notifications(app=direct.APP, about=about, text=said, drafts=drafts, now=held.writer.now)
 
 
 def _carry_on(stake: Stake, last: date, why: str, **changes: Any) -> Stake:
@@ -174,9 +177,9 @@ def keep_in_household(*, stake: Stake, on: date, why: str, by: Viewer, now: date
         if held.is_replay:
             return
         _need_other_hands(stake, by)
-        need(stake.ends_on is None and not stake.kind, CHANGED_ALREADY)
-        need(stake.household, NO_HOUSEHOLD)
-        need(stake.starts_on <= on <= held.today, _("终止的日子要在份额开始以后，不能在将来。"))
+        require(stake.ends_on is None and not stake.kind, CHANGED_ALREADY)
+        require(stake.household, NO_HOUSEHOLD)
+        require(stake.starts_on <= on <= held.today, _("终止的日子要在份额开始以后，不能在将来。"))
         new = _carry_on(stake, on, why, kind=Stake.Kind.KEPT, payee=False, account="")
         held.record_row_hashes(held.books.thread, "stake_kept", [stake, new])
 
@@ -187,8 +190,8 @@ def set_household(*, stake: Stake, household: str, by: Viewer, now: datetime, ke
         if held.is_replay or household == stake.household:
             return
         _need_other_hands(stake, by)
-        need(stake.kind != Stake.Kind.COLLECTIVE, _("集体股不属于哪个人、哪一户，也没有账号。"))
-        need(household or stake.kind != Stake.Kind.KEPT, NO_HOUSEHOLD)
+        require(stake.kind != Stake.Kind.COLLECTIVE, _("集体股不属于哪个人、哪一户，也没有账号。"))
+        require(household or stake.kind != Stake.Kind.KEPT, NO_HOUSEHOLD)
         payee, rows = households.find_payees(held.books).get(household), _list_own_rows(stake)
         if payee:
             _need_other_hands(payee, by)
@@ -205,11 +208,15 @@ def change(*, stake: Stake, shares: int, why: str, by: Viewer, now: datetime, ke
         if held.is_replay:
             return
         _need_other_hands(stake, by)
-        need(stake.ends_on is None, CHANGED_ALREADY)
+        require(stake.ends_on is None, CHANGED_ALREADY)
         held.record_row_hashes(
             held.books.thread, "stake_changed", [stake, _carry_on(stake, held.today, why, shares=shares)]
         )
-        _tell(held, stake, f"您的份额从 {costs.figure(stake.shares)} 股改为 {costs.figure(shares)} 股。")
+        _tell(
+            held,
+            stake,
+            f"您的份额从 {costs.format_hundredths(stake.shares)} 股改为 {costs.format_hundredths(shares)} 股。",
+        )
 
 
 def end(*, stake: Stake, on: date, reason: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -219,8 +226,8 @@ def end(*, stake: Stake, on: date, reason: str, why: str, by: Viewer, now: datet
             return
         _need_other_hands(stake, by)
         law.need_lawful_end(reason, why)
-        need(stake.ends_on is None, CHANGED_ALREADY)
-        need(stake.starts_on <= on <= held.today, _("终止的日子要在份额开始以后，不能在将来。"))
+        require(stake.ends_on is None, CHANGED_ALREADY)
+        require(stake.starts_on <= on <= held.today, _("终止的日子要在份额开始以后，不能在将来。"))
         stake.ends_on, stake.ended, stake.ended_why = on, reason, why
         stake.save()
         held.record_row_hashes(held.books.thread, "member_ended", [stake])
@@ -237,7 +244,7 @@ def set_account(*, stake: Stake, account: str, by: Viewer, now: datetime, key: s
     with books_transaction(stake.books, stake, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        need(not stake.kind, _("集体股和已故成员的份额没有自己的账号。"))
+        require(not stake.kind, _("集体股和已故成员的份额没有自己的账号。"))
         takes_over = bool(account and stake.household and stake.ends_on is None and not stake.payee)
         if account == stake.account and not takes_over:
             return
@@ -274,5 +281,5 @@ def strike(*, stake: Stake, by: Viewer, now: datetime) -> None:
     """Remove one member entered by mistake and notify the member, since this needs no lawful reason."""
     with books_transaction(stake.books, by=by, now=now) as held:
         stays = remove(books=held.books, rows=[stake], by=by, now=now)
-        need(not stays, _("这一位已经公示过、分过钱或者改过份额，不能当作登记错了去掉。"))
+        require(not stays, _("这一位已经公示过、分过钱或者改过份额，不能当作登记错了去掉。"))
         _tell(held, stake, "您的名字当作登记错了，从成员名单上去掉了。")

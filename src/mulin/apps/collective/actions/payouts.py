@@ -17,9 +17,9 @@ from mulin.apps.collective.wording import day, yuan
 from mulin.core.gate import Viewer
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import direct, personal
-from mulin.core.notifications.short_forms import Short
+from mulin.core.notifications.short_forms import ShortMessage
 from mulin.core.records import money
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 State = Payout.State
 
@@ -50,12 +50,12 @@ def plan(
     with books_transaction(books, by=by, now=now, key=key) as held:
         if held.is_replay:
             return books.payouts.get(thread__number=held.earlier_result)
-        need(queries.on(_holding(books), held.today).exists(), _("还没有登记成员和份额，没法分配。"))
-        need(reserve + welfare < fen, _("提留以后没有剩下可分的了。"))
-        need(pay_on >= held.today, _("打算发放的日子不能在过去。"))
+        require(queries.on(_holding(books), held.today).exists(), _("还没有登记成员和份额，没法分配。"))
+        require(reserve + welfare < fen, _("提留以后没有剩下可分的了。"))
+        require(pay_on >= held.today, _("打算发放的日子不能在过去。"))
         waiting = sum(one.fen - one.paid for one in books.payouts.filter(state__in=[State.DRAFT, State.DECIDED]))
         left = board.account(books, held.today, held.today)["closing"] - waiting
-        need(fen <= left, _("账上的结余除去别的方案，只有 %(left)s。") % {"left": yuan(left)})
+        require(fen <= left, _("账上的结余除去别的方案，只有 %(left)s。") % {"left": yuan(left)})
         row = Payout(books=books, title=title, fen=fen, reserve=reserve, welfare=welfare, pay_on=pay_on, source=source)
         row.thread = held.open_thread("payout", f"{books.group.name}{title}", row.state)
         held.save_with_entry(row, "payout_planned")
@@ -64,11 +64,13 @@ def plan(
 
 def _tell(held: BooksTransaction, row: Payout, text: str, news: str) -> None:
     """Notify a payout's recipients, omitting amounts because a go-between may read the message aloud."""
-    personal.withdraw([row.thread.number], now=held.writer.now)  # each decision replaces the one before
+    personal.withdraw_pending_notes([row.thread.number], now=held.writer.now)  # each decision replaces the one before
     living = row.portions.filter(stake__person__left_on=None).select_related("stake__person")
-    drafts = [direct.to_person(one.stake.person) for one in living.order_by("pk") if one.stake.person]
-    about, details = row.thread.number, notifications.Details(short=Short(news, title=row.title))
-    notifications.tell(app=direct.APP, about=about, text=text, drafts=drafts, now=held.writer.now, details=details)
+    drafts = [direct.build_person_addressee(one.stake.person) for one in living.order_by("pk") if one.stake.person]
+    about, details = row.thread.number, notifications.MessageDetails(short=ShortMessage(news, title=row.title))
+    notifications.queue_notifications(
+        app=direct.APP, about=about, text=text, drafts=drafts, now=held.writer.now, details=details
+    )
 
 
 def share(held: BooksTransaction, row: Payout) -> bool:
@@ -124,16 +126,16 @@ def pay(
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        need(row.state == State.DECIDED, _("决议生效以后才能发，而且只发一次。"))
+        require(row.state == State.DECIDED, _("决议生效以后才能发，而且只发一次。"))
         since = row.in_force_on or on
-        need(on >= since, _("发放的日子不能早于决议生效的%(day)s。") % {"day": day(since)})
+        require(on >= since, _("发放的日子不能早于决议生效的%(day)s。") % {"day": day(since)})
         waiting = households.select_open(row, households.list_payments(row))
         left, owed = [one for one in waiting if one.key in without], row.payable - row.paid
-        need(len(left) == len(set(without)), _("名单刚有变动，请重新勾选。"))
-        need(not left or len(left) < len(waiting), _("勾的是没有发到的户，不能全部勾上。"))
+        require(len(left) == len(set(without)), _("名单刚有变动，请重新勾选。"))
+        require(not left or len(left) < len(waiting), _("勾的是没有发到的户，不能全部勾上。"))
         _mark_unpaid(row, left)
-        line = money.Sum(SHARED, owed - row.unpaid, on, incoming=False, what=row.title, receipt=receipt)
-        money.record(row.thread, [line], by=by, now=now)
+        line = money.MoneyLineInput(SHARED, owed - row.unpaid, on, incoming=False, what=row.title, receipt=receipt)
+        money.record_money_lines(row.thread, [line], by=by, now=now)
         row.pay_on = on
         held.save_with_entry(row, "payout_paid", **({"unpaid": row.unpaid} if left else {}))
 
@@ -148,11 +150,11 @@ def take_return(
             return
         listed = households.list_payments(row) if row.paid else []
         back = [one for one in listed if one.key in payments and not one.portions[0].unpaid]
-        need(back and len(back) == len(set(payments)), _("只有已经发出去的才能退回。"))
-        first = min(line.day for line in money.standing(money.lines(row.thread)))
-        need(on >= first, _("退回的日子不能早于发放。"))
-        line = money.Sum(RETURNED, sum(one.fen for one in back), on, incoming=True, what=why)
-        money.record(row.thread, [line], by=by, now=now)
+        require(back and len(back) == len(set(payments)), _("只有已经发出去的才能退回。"))
+        first = min(line.day for line in money.list_unreversed_lines(money.list_money_lines(row.thread)))
+        require(on >= first, _("退回的日子不能早于发放。"))
+        line = money.MoneyLineInput(RETURNED, sum(one.fen for one in back), on, incoming=True, what=why)
+        money.record_money_lines(row.thread, [line], by=by, now=now)
         _mark_unpaid(row, [*back, *(one for one in listed if one.portions[0].unpaid)])
         if row.revoked:
             take_back(held, row)
@@ -165,13 +167,13 @@ def withdraw(*, payout: Payout, why: str, by: Viewer, now: datetime, key: str = 
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        need(row.state in {State.DRAFT, State.PAID} or row.unpaid, _("定了的方案，要撤销决议才能不发。"))
+        require(row.state in {State.DRAFT, State.PAID} or row.unpaid, _("定了的方案，要撤销决议才能不发。"))
         if row.state == State.DRAFT:
             row.state, row.why = State.DROPPED, why
             held.save_with_entry(row, "payout_dropped")
             return
-        for line in money.standing(money.lines(row.thread)):
-            money.counter(row.thread, str(line.uuid), why=why, by=by, now=now)
+        for line in money.list_unreversed_lines(money.list_money_lines(row.thread)):
+            money.reverse_money_line(row.thread, str(line.uuid), why=why, by=by, now=now)
         _mark_unpaid(row, [])
         row.state = State.DECIDED
         if row.revoked:

@@ -14,7 +14,7 @@ from mulin.apps.collective.rules import law, rent
 from mulin.apps.collective.wording import yuan
 from mulin.core.gate import Viewer
 from mulin.core.records import money
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 
 def call_off(*, contract: Contract, on: date, why: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -24,9 +24,9 @@ def call_off(*, contract: Contract, on: date, why: str, by: Viewer, now: datetim
         if held.is_replay:
             return
         need_other_hands(row, by)
-        need(row.state == State.SIGNED and on < row.starts_on, _("已经起租的合同，请用“提前终止”。"))
-        need((row.signed_on or on) <= on <= held.today, _("解除的日子要在签订以后，不能在将来。"))
-        need(row.starts_on > rent.public_by(held.today), _("起租已经一个月以上，租金要经会议减免。"))
+        require(row.state == State.SIGNED and on < row.starts_on, _("已经起租的合同，请用“提前终止”。"))
+        require((row.signed_on or on) <= on <= held.today, _("解除的日子要在签订以后，不能在将来。"))
+        require(row.starts_on > rent.public_by(held.today), _("起租已经一个月以上，租金要经会议减免。"))
         row.state, row.why, row.called_off_on, row.next_due = State.DROPPED, why, on, None
         drop_pending(held, row, why)
         held.save_with_entry(row, "contract_called_off", on=on.isoformat(), why=why)
@@ -39,12 +39,12 @@ def set_arrears(*, contract: Contract, fen: int, why: str, by: Viewer, now: date
         if held.is_replay:
             return
         need_other_hands(row, by)
-        need(row.earns and row.ground == Ground.BEFORE, _("只有建账以前签的合同才有旧欠。"))
-        need(queries.arrears_day(row) < held.today, _("租金已经交到今天以后，不会还有欠租。请核对。"))
-        need(fen != row.arrears, _("和原来的一样，没有改。"))
+        require(row.earns and row.ground == Ground.BEFORE, _("只有建账以前签的合同才有旧欠。"))
+        require(queries.arrears_day(row) < held.today, _("租金已经交到今天以后，不会还有欠租。请核对。"))
+        require(fen != row.arrears, _("和原来的一样，没有改。"))
         was, row.arrears, row.arrears_on = row.arrears, fen, row.arrears_on or held.today
         fresh = (held.today - row.arrears_on).days <= law.MISTAKE_DAYS
-        need(fen > was or fresh, _("旧欠登记已经超过一周，要少收须经会议减免。"))
+        require(fen > was or fresh, _("旧欠登记已经超过一周，要少收须经会议减免。"))
         follow_rent(row, queries.paid(row))
         held.save_with_entry(row, "arrears_set", was=was, fen=fen, why=why)
 
@@ -67,9 +67,11 @@ def refund(
         need_other_hands(contract, by)
         over = rent.overpaid(queries.dues(contract), queries.paid(contract))
         most = sum(one.fen for one in over)
-        need(0 < fen <= most, _("多交的只有 %(most)s。该交的租金要少收，须经会议减免。") % {"most": yuan(most)})
+        require(0 < fen <= most, _("多交的只有 %(most)s。该交的租金要少收，须经会议减免。") % {"most": yuan(most)})
         sums = [
-            money.Sum(REFUND, one.fen, on, incoming=False, what=why, about=one.day.isoformat(), receipt=receipt)
+            money.MoneyLineInput(
+                REFUND, one.fen, on, incoming=False, what=why, about=one.day.isoformat(), receipt=receipt
+            )
             for one in rent.spread(reversed(over), fen)
         ]
-        money.record(contract.thread, sums, by=by, now=now)
+        money.record_money_lines(contract.thread, sums, by=by, now=now)

@@ -14,9 +14,9 @@ from mulin.apps.collective.models import Books, LocalRule, Statement
 from mulin.apps.collective.rules import rent
 from mulin.core.gate import Viewer
 from mulin.core.records import attachments
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 
 def _freeze(held: BooksTransaction, row: Statement, title: str) -> Statement:
@@ -33,7 +33,7 @@ def _freeze(held: BooksTransaction, row: Statement, title: str) -> Statement:
 def of_account(*, books: Books, first: date, last: date, by: Viewer, now: datetime) -> Statement:
     """Freeze a statement of a period's accounts, with today's assets and contracts."""
     with books_transaction(books, by=by, now=now) as held:
-        need(first <= last <= held.today, _("请选公布哪一段时间的账。"))
+        require(first <= last <= held.today, _("请选公布哪一段时间的账。"))
         row = Statement(
             kind=Statement.Kind.ACCOUNT,
             first=first,
@@ -48,7 +48,7 @@ def of_members(*, books: Books, by: Viewer, now: datetime) -> Statement:
     """Freeze today's member list as stake uuids; the names are filled in when the list is printed."""
     with books_transaction(books, by=by, now=now) as held:
         rows = list(queries.on(books.stakes.all(), held.today).order_by("pk"))
-        need(rows, _("还没有登记成员。"))
+        require(rows, _("还没有登记成员。"))
         content = {
             "day": held.today.isoformat(),
             "stakes": [row.uuid.hex for row in rows],
@@ -66,11 +66,11 @@ def post(*, statement: Statement, on: date, where: str, photo: bytes, by: Viewer
     with books_transaction(books, row, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        need(row.posted_on is None, _("已经记过张贴了。"))
-        need(local_day(row.thread.opened_at) <= on <= held.today, _("张贴的日子不能早于打印，也不能在将来。"))
+        require(row.posted_on is None, _("已经记过张贴了。"))
+        require(to_local_date(row.thread.opened_at) <= on <= held.today, _("张贴的日子不能早于打印，也不能在将来。"))
         account = row.kind == Statement.Kind.ACCOUNT
         audience = Attachment.PUBLIC if account else Attachment.STAFF
-        row.photo = attachments.keep(row.thread, photo, role="posted", audience=audience, now=now)
+        row.photo = attachments.create_attachment(row.thread, photo, role="posted", audience=audience, now=now)
         row.posted_on, row.where = on, where
         row.objections_on = on + timedelta(days=LocalRule.get_in_force(on).objection_days)
         row.thread.state = "posted"

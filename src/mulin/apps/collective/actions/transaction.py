@@ -11,11 +11,11 @@ from typing import Any
 from mulin.apps.collective.models import Books, Entered
 from mulin.apps.collective.policies import VERB
 from mulin.core.gate import Viewer
-from mulin.core.places.permission import need_at
-from mulin.core.records.days import local_day
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 from mulin.core.records.transaction import ActionTransaction, action_transaction
-from mulin.core.records.writing import Writer
+from mulin.core.records.writing import RegisterWriter
 
 
 @dataclass
@@ -27,7 +27,7 @@ class BooksTransaction(ActionTransaction):
     @property
     def today(self) -> date:
         """Return the local date of the action."""
-        return local_day(self.writer.now)
+        return to_local_date(self.writer.now)
 
     def open_thread(self, kind: str, title: str, state: str) -> Thread:
         """Open a public thread held by the group."""
@@ -63,12 +63,12 @@ def books_transaction(
 ) -> Iterator[BooksTransaction]:
     """Lock the books for somebody who keeps them, and reload them and `rows` under the lock."""
 
-    def lock(writer: Writer) -> BooksTransaction:
+    def lock(writer: RegisterWriter) -> BooksTransaction:
         books.refresh_from_db(fields=["months", "next_on"], from_queryset=Books.objects.select_for_update(no_key=True))
         return BooksTransaction(writer, books)
 
     def authorize(held: BooksTransaction) -> None:
-        need_at(by, VERB, held.books.place_path)
+        require_permission_at(by, VERB, held.books.place_path)
 
     with action_transaction(lock, authorize, by=by, now=now, key=key, default_result="") as held:
         for row in rows:

@@ -12,26 +12,26 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from mulin import canon
-from mulin.core.groups.models import Kind as GroupKind
+from mulin.core.groups.models import GroupKind
 from mulin.core.records import money
 
 RENT, SHARED, OPENING = "rent", "shared", "opening"
 REFUND, RETURNED = "refund", "returned"
 KINDS = {
-    RENT: money.Kind(_("租金"), incoming=True),
-    "yield": money.Kind(_("经营、投资和利息"), incoming=True),
-    "subsidy": money.Kind(_("补助和补偿"), incoming=True),
-    "other_in": money.Kind(_("其他收入"), incoming=True),
-    OPENING: money.Kind(_("开始记账时的结余"), incoming=True),
-    RETURNED: money.Kind(_("退回的分红"), incoming=True),
-    "repairs": money.Kind(_("维修和建设"), incoming=False),
-    "welfare": money.Kind(_("公益和福利"), incoming=False),
-    "wages": money.Kind(_("报酬和补贴"), incoming=False),
-    "running": money.Kind(_("办公和管理"), incoming=False),
-    "tax": money.Kind(_("税费"), incoming=False),
-    "other_out": money.Kind(_("其他支出"), incoming=False),
-    SHARED: money.Kind(_("分给成员"), incoming=False),
-    REFUND: money.Kind(_("退还租金"), incoming=False),
+    RENT: money.MoneyCategory(_("租金"), incoming=True),
+    "yield": money.MoneyCategory(_("经营、投资和利息"), incoming=True),
+    "subsidy": money.MoneyCategory(_("补助和补偿"), incoming=True),
+    "other_in": money.MoneyCategory(_("其他收入"), incoming=True),
+    OPENING: money.MoneyCategory(_("开始记账时的结余"), incoming=True),
+    RETURNED: money.MoneyCategory(_("退回的分红"), incoming=True),
+    "repairs": money.MoneyCategory(_("维修和建设"), incoming=False),
+    "welfare": money.MoneyCategory(_("公益和福利"), incoming=False),
+    "wages": money.MoneyCategory(_("报酬和补贴"), incoming=False),
+    "running": money.MoneyCategory(_("办公和管理"), incoming=False),
+    "tax": money.MoneyCategory(_("税费"), incoming=False),
+    "other_out": money.MoneyCategory(_("其他支出"), incoming=False),
+    SHARED: money.MoneyCategory(_("分给成员"), incoming=False),
+    REFUND: money.MoneyCategory(_("退还租金"), incoming=False),
 }
 ELSEWHERE = frozenset({RENT, REFUND, SHARED, RETURNED})  # these stand on a contract or a plan
 

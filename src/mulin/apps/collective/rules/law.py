@@ -8,7 +8,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core import laws
 from mulin.core.laws import Provision
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 ENDING_DAYS = 90  # before its end a contract is proposed for the agenda
 MISTAKE_DAYS, DROPPED_DAYS = 7, 100  # a contract dropped later than the first stays on the board for the second
@@ -39,8 +39,8 @@ _STAYS = _(
 
 def need_lawful_end(reason: str, ground: str) -> None:
     """Refuse an unlawful reason for ending a membership, even one attributed to the charter."""
-    need(reason in ENDS and not (reason == "charter" and _NO_END.search(ground)), _STAYS)
-    need(ground.strip(), _("请写凭什么：哪份证明、哪个组织，或者章程第几条。"))
+    require(reason in ENDS and not (reason == "charter" and _NO_END.search(ground)), _STAYS)
+    require(ground.strip(), _("请写凭什么：哪份证明、哪个组织，或者章程第几条。"))
 
 
 BOTH = (

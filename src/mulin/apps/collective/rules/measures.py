@@ -8,7 +8,7 @@ from functools import lru_cache
 from django.utils.translation import gettext as _
 
 from mulin.core import typed
-from mulin.core.refusals import attempt
+from mulin.core.refusals import catch_refusal
 
 TIMES_A_YEAR = {"半年": 2, "季": 4, "月": 12, "年": 1, "month": 12, "year": 1}
 _PERIOD = re.compile("|".join(TIMES_A_YEAR))
@@ -32,12 +32,12 @@ _RISE_BY_SUM = re.compile(
 
 def area(text: str) -> int:
     """Parse an area that names its unit into hundredths of a square metre."""
-    return typed.read_area(text).hundredths
+    return typed.parse_area(text).hundredths
 
 
 def fen(text: str, head: str = "") -> int:
     """Parse an amount, which may be zero; a bare number is in the column heading's unit, else in yuan."""
-    return typed.read_sum(text, next((f"{sign}元" for sign in "亿万千" if sign in head), "元")).hundredths
+    return typed.parse_money(text, next((f"{sign}元" for sign in "亿万千" if sign in head), "元")).hundredths
 
 
 def yearly(text: str, head: str, unit: str | None = None) -> int:
@@ -48,15 +48,15 @@ def yearly(text: str, head: str, unit: str | None = None) -> int:
     >>> yearly("1500元/月", "租金"), yearly("1.8", "年租金", "万元")
     (1800000, 1800000)
     """
-    figure, _slash, per = typed.plain_value(text).partition("/")
+    figure, _slash, per = typed.normalize_for_parsing(text).partition("/")
     where = (per or head[: typed.LONGEST]).lower()
     if "/" in per or typed.find_area_unit(where):
-        raise typed.refuse(_("“%(text)s”像是单价。请写这份合同一年的租金总数。"), text)
+        raise typed.build_quoting_refusal(_("“%(text)s”像是单价。请写这份合同一年的租金总数。"), text)
     periods = {TIMES_A_YEAR[word] for word in _PERIOD.findall(_ASIDE.sub("", where))}
-    if len(periods) != 1 or _SEVERAL.search(typed.arabic(where)):
+    if len(periods) != 1 or _SEVERAL.search(typed.convert_chinese_numerals(where)):
         said = _("“%(text)s”是一年的还是一个月的？请把这一列叫作“年租金”，或者写成 1500元/月。")
-        raise typed.refuse(said, text)
-    return (fen(figure, head) if unit is None else typed.read_sum(figure, unit).hundredths) * periods.pop()
+        raise typed.build_quoting_refusal(said, text)
+    return (fen(figure, head) if unit is None else typed.parse_money(figure, unit).hundredths) * periods.pop()
 
 
 @lru_cache(maxsize=64)
@@ -66,16 +66,16 @@ def rise(text: str) -> tuple[int, int]:
     >>> rise("每三年递增5%"), rise("2.5％"), rise("不递增")
     ((500, 3), (250, 1), (0, 1))
     """
-    written = re.sub(r"(?<!\d) | (?!\d)", "", typed.arabic(typed.plain_value(text)))
+    written = re.sub(r"(?<!\d) | (?!\d)", "", typed.convert_chinese_numerals(typed.normalize_for_parsing(text)))
     if written in _NO_RISE:
         return 0, 1
     found = _RISE.fullmatch(written)
     if found and not (found["before"] and found["behind"]) and not _ROUGHLY.search(text):
-        with attempt():
-            percent = typed.read_percent(found["percent"])
+        with catch_refusal():
+            percent = typed.parse_percent(found["percent"])
             if percent.hundredths <= MOST_RISE and not percent.rounded:
                 return percent.hundredths, int(found["years"] or found["every"] or 1)
-    raise typed.refuse(_("看不懂“%(text)s”。请像“每年3%%”或“每3年5%%”这样写。"), text)
+    raise typed.build_quoting_refusal(_("看不懂“%(text)s”。请像“每年3%%”或“每3年5%%”这样写。"), text)
 
 
 def rise_by_sum(text: str) -> tuple[int, int] | None:
@@ -84,7 +84,9 @@ def rise_by_sum(text: str) -> tuple[int, int] | None:
     >>> rise_by_sum("每两年递增500元"), rise_by_sum("每年3%")
     ((50000, 2), None)
     """
-    found = _RISE_BY_SUM.fullmatch(re.sub(r"(?<!\d) | (?!\d)", "", typed.arabic(typed.plain_value(text))))
+    found = _RISE_BY_SUM.fullmatch(
+        re.sub(r"(?<!\d) | (?!\d)", "", typed.convert_chinese_numerals(typed.normalize_for_parsing(text)))
+    )
     if found is None or _ROUGHLY.search(text):
         return None
     return fen((found["sum"] or found["ahead"]).replace("yuan", "元")), int(found["years"] or found["every"] or 1)
@@ -98,8 +100,8 @@ def any_rise(text: str) -> tuple[int, int, int]:
 
 def stake(text: str) -> int:
     """Parse a number of shares, which may be zero, into hundredths of a share."""
-    with attempt():
-        shares = typed.read_count(text, "股", "份")
+    with catch_refusal():
+        shares = typed.parse_counted_quantity(text, "股", "份")
         if not shares.rounded:
             return shares.hundredths
-    raise typed.refuse(_("看不懂份额“%(text)s”。请写股数，像 10 或 7.5。"), text)
+    raise typed.build_quoting_refusal(_("看不懂份额“%(text)s”。请写股数，像 10 或 7.5。"), text)

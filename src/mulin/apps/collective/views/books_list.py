@@ -19,8 +19,8 @@ from mulin.core import gate
 from mulin.core.exports import NOBODY
 from mulin.core.pages import Request
 from mulin.core.places.models import Place
-from mulin.core.places.queries import community_title
-from mulin.core.workbench import Action, Cell, ChoiceFilter, Column, Export, Listing, ListView, SearchFilter
+from mulin.core.places.queries import get_community_title
+from mulin.core.workbench import Action, Cell, ChoiceFilter, Column, Export, Listing, ListTab, SearchFilter
 
 FIGURES = ("small_years", "large_fen", "large_days", "objection_days")
 
@@ -54,7 +54,7 @@ def _build_actions(request: Request, rule: LocalRule) -> dict[str, Action]:
 def list_books(request: Request, rule: LocalRule) -> Listing:
     """Build the staff list of books. Overdue rent is counted only where the viewer keeps the books."""
     by, today = request.viewer, timezone.localdate()
-    rows = gate.visible(Books.objects.select_related("thread", "group"), by, "list").annotate(
+    rows = gate.filter_visible(Books.objects.select_related("thread", "group"), by, "list").annotate(
         running=Count("contracts", filter=Q(contracts__state=Contract.State.SIGNED, contracts__ends_on__gte=today)),
         late=Count("contracts", filter=Q(contracts__next_due__lte=today) & by.build_scope_filter(VERB)),
     )
@@ -74,7 +74,7 @@ def list_books(request: Request, rule: LocalRule) -> Listing:
         rows=rows.order_by("place_path", "pk"),
         columns=[
             Column(_("组织名称"), name_cell, sort="group__name"),
-            Column(_("社区"), lambda row: community_title(row.place_path), sort="place_path"),
+            Column(_("社区"), lambda row: get_community_title(row.place_path), sort="place_path"),
             Column(_("履行中的合同"), "running", sort="running", numeric=True),
             Column(_("欠租合同"), late_cell, sort="late", numeric=True),
             Column(_("公布周期"), lambda row: row.get_months_display()),
@@ -84,7 +84,7 @@ def list_books(request: Request, rule: LocalRule) -> Listing:
                 sort="next_on",
             ),
         ],
-        views=[ListView(_("全部")), *(ListView(label, f"?only={name}") for name, label in labels.items())],
+        views=[ListTab(_("全部")), *(ListTab(label, f"?only={name}") for name, label in labels.items())],
         filters=[
             SearchFilter(_("组织名称或编号"), ["group__name", "thread__number"], storable=True),
             ChoiceFilter("kind", _("组织类型"), [(one, one.label) for one in bookkeeping.GROUPS], "group__kind"),

@@ -19,10 +19,10 @@ from mulin.apps.collective.rules import rent
 from mulin.apps.collective.views import staff
 from mulin.apps.collective.views.decisions import describe_decision, find_meeting_step
 from mulin.core import gate
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.records import money
 from mulin.core.records.models import Money
-from mulin.core.records.money_forms import CounterForm
+from mulin.core.records.money_forms import MoneyReversalForm
 from mulin.core.workbench import Action, Link, Record, serve_record
 
 NEIGHBOURS, PAST, AHEAD = 8, 6, 2
@@ -71,9 +71,9 @@ def _build_actions(request: Request, row: Contract, paid: dict[date, int], lines
         ),
         "counter": build(
             _("冲销"),
-            partial(CounterForm, rows=lines),
+            partial(MoneyReversalForm, rows=lines),
             partial(contracts.counter, contract=row),
-            offered=bool(money.standing(lines)),
+            offered=bool(money.list_unreversed_lines(lines)),
             note=_("原记录和冲销原因都公开，这一期重新计为未收。"),
             icon="undo-2",
         ),
@@ -181,13 +181,13 @@ def _link_draft(row: Contract) -> Link:
     return Link(_("续签或照此起草"), f"{staff.page_of(row.books)}?do=draft&like={row.thread.number}", "pencil-line")
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def contract(request: Request, number: str) -> HttpResponse:
     """Show a contract's terms, comparable prices, approval and rent; the bookkeeper also gets actions."""
     by, today = request.viewer, timezone.localdate()
     rows = Contract.objects.select_related("thread", "books__thread", "books__group", "paper")
-    row = gate.get(rows, by, "read", thread__number=number)
-    keeps, lines = gate.may(by, "keep", row), list(money.lines(row.thread))
+    row = gate.get_visible_or_404(rows, by, "read", thread__number=number)
+    keeps, lines = gate.has_permission(by, "keep", row), list(money.list_money_lines(row.thread))
     paid: dict[date, int] = {}
     for line in lines:
         paid[date.fromisoformat(line.about)] = paid.get(date.fromisoformat(line.about), 0) + (
@@ -195,7 +195,7 @@ def contract(request: Request, number: str) -> HttpResponse:
         )
     known = board.prices([row], today)
     near = {key: price for key, _home, price in board.neighbours(row, known)[-NEIGHBOURS:]}
-    beside = gate.visible(Contract.objects.filter(pk__in=near).select_related("thread"), by, "list")
+    beside = gate.filter_visible(Contract.objects.filter(pk__in=near).select_related("thread"), by, "list")
     pending, plain = queries.pending_amendment(row), board.plain(row, paid, known, today)
     waiting = row if row.state == Contract.State.DRAFT and not row.in_force_on else pending
     context: dict[str, Any] = {
@@ -209,7 +209,7 @@ def contract(request: Request, number: str) -> HttpResponse:
         "heads": [_("到期的日子"), _("该交"), _("已交"), _("情况")],
         "dues": _dues(row, paid, today, keeps=keeps),
         "ahead": rent.balance(queries.dues(row), paid, date.max).ahead,
-        "table": money.table(lines, KINDS),
+        "table": money.build_money_table(lines, KINDS),
     }
     if not keeps:
         if request.method == "POST":

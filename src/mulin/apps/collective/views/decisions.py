@@ -14,7 +14,7 @@ from mulin.apps.collective.views import staff
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.records.models import Entry, Thread
-from mulin.core.records.writing import read
+from mulin.core.records.writing import parse_entry_rows
 from mulin.core.workbench import Link
 
 COMING = {Meeting.State.WANTED, Meeting.State.NOTICED, Meeting.State.OPEN, Meeting.State.INQUORATE}
@@ -36,7 +36,7 @@ def _find_resolution(row: motions.Draft) -> Thread | None:
 
 def describe_decision(thread: Thread, waiting: motions.Draft | None) -> dict[str, Any]:
     """Return the template context for a thread's agenda items, its changes and its pending motion."""
-    lines = list(read(thread.entries.filter(verb__in=CHANGES).order_by("seq")))
+    lines = list(parse_entry_rows(thread.entries.filter(verb__in=CHANGES).order_by("seq")))
     refused = lines[-1] if waiting and lines and lines[-1].verb == "left_undecided" else None
     return {
         "items": list(AgendaItem.objects.filter(about=thread.number).select_related("meeting__thread").order_by("pk")),

@@ -18,10 +18,10 @@ from mulin.apps.collective.policies import VERB
 from mulin.apps.collective.rules import rent
 from mulin.apps.collective.views import staff
 from mulin.core import costs
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.records import money
-from mulin.core.records.days import local_day
-from mulin.core.records.money_forms import CounterForm, MoneyForm
+from mulin.core.records.days import to_local_date
+from mulin.core.records.money_forms import MoneyForm, MoneyReversalForm
 from mulin.core.workbench import Action, Link, Record, serve_record
 
 LISTED, HISTORY = 50, 20
@@ -39,8 +39,8 @@ def _asset(books: Books, *, key: str, by: Any, now: Any, **said: Any) -> None:
 def _write(books: Books, form: forms.TermsForm, **acting: Any) -> Contract:
     row, said = form.contract(), form.cleaned_data
     if row.ground == Contract.Ground.BEFORE:
-        row.counts_from = contracts.counted_from(row, said["paid_through"], local_day(acting["now"]))
-        row.arrears = contracts.find_older_arrears(row, said["arrears"] or 0, local_day(acting["now"]))
+        row.counts_from = contracts.counted_from(row, said["paid_through"], to_local_date(acting["now"]))
+        row.arrears = contracts.find_older_arrears(row, said["arrears"] or 0, to_local_date(acting["now"]))
     return contracts.write(books=books, contracts=[(row, list(said["assets"]))], key=said["key"], **acting)[0]
 
 
@@ -59,7 +59,7 @@ def _like(books: Books, number: str) -> dict[str, Any]:
     if row.rise:
         same["rise"] = f"每{row.rise_years}年{row.rise / 100:g}%"
     if row.rise_fen:
-        same["rise"] = f"每{row.rise_years}年{costs.figure(row.rise_fen)}元"
+        same["rise"] = f"每{row.rise_years}年{costs.format_hundredths(row.rise_fen)}元"
     if row.state == Contract.State.SIGNED:
         return same | {"starts_on": row.ends_on + rent.DAY, "ends_on": None, "found": "", "because": number}
     return same | {"yearly": row.yearly, "because": row.because}
@@ -89,7 +89,7 @@ def build_books_actions(request: Request, books: Books) -> dict[str, Action]:
         ),
         "counter": build(
             _("冲销"),
-            partial(CounterForm, rows=money.lines(books.thread), initial={"line": asked.get("line")}),
+            partial(MoneyReversalForm, rows=money.list_money_lines(books.thread), initial={"line": asked.get("line")}),
             partial(bookkeeping.counter, books=books),
             note=_("原记录和冲销原因都公开。租金请在合同里冲销。"),
             icon="undo-2",
@@ -196,7 +196,7 @@ def _describe_books(books: Books) -> dict[str, Any]:
     }
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def desk(request: Request, number: str) -> HttpResponse:
     """Show the open work in a group's books, or the action named by `?do=`."""
     books = staff.get_kept_books(request, number)

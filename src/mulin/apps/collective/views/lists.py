@@ -23,7 +23,7 @@ from mulin.apps.collective.views import staff
 from mulin.apps.collective.views.desk import build_books_actions
 from mulin.core import gate
 from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.models import Money
 from mulin.core.workbench import (
     Action,
@@ -35,13 +35,13 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
     serve_list,
 )
 from mulin.core.workbench.action_pages import Text
 
-ALL = ListView(_("全部"))
+ALL = ListTab(_("全部"))
 
 
 def serve_section(
@@ -68,11 +68,11 @@ def _any_of(name: str, label: Text, options: dict[str, tuple[Text, Q]]) -> Choic
     return ChoiceFilter(name, label, [(value, word) for value, (word, _condition) in options.items()], apply=apply)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def list_contracts(request: Request, number: str) -> HttpResponse:
     """List a group's contracts with the rent owed on each."""
     books, today = staff.get_kept_books(request, number), timezone.localdate()
-    rows = gate.visible(books.contracts.select_related("thread"), request.viewer, "list").order_by("-pk")
+    rows = gate.filter_visible(books.contracts.select_related("thread"), request.viewer, "list").order_by("-pk")
     paid = queries.paid_by_thread(books)
     states = {
         "draft": Q(state="draft", in_force_on=None),
@@ -108,9 +108,9 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
         ],
         views=[
             ALL,
-            ListView(_("履行中"), "?state=running"),
-            *(ListView(word, f"?due={name}") for name, (word, _condition) in due.items()),
-            ListView(_("草案"), "?state=draft&state=allowed"),
+            ListTab(_("履行中"), "?state=running"),
+            *(ListTab(word, f"?due={name}") for name, (word, _condition) in due.items()),
+            ListTab(_("草案"), "?state=draft&state=allowed"),
         ],
         filters=[
             SearchFilter(_("资产、承租方或编号"), ["what", "tenant", "thread__number"]),
@@ -131,7 +131,7 @@ def _use_cell(row: Any) -> Cell:
     return Cell(row.get_state_display(), note=row.note)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def list_assets(request: Request, number: str) -> HttpResponse:
     """List a group's assets; selected ones can be leased or given another state."""
     books, today = staff.get_kept_books(request, number), timezone.localdate()
@@ -150,7 +150,7 @@ def list_assets(request: Request, number: str) -> HttpResponse:
         books,
         "assets",
         ("asset",),
-        rows=gate.visible(books.assets.annotate(let=Exists(let)), request.viewer, "list").order_by("pk"),
+        rows=gate.filter_visible(books.assets.annotate(let=Exists(let)), request.viewer, "list").order_by("pk"),
         columns=[
             Column(_("资产名称"), lambda row: Cell(row.name, f"?do=asset&asset={row.uuid}", row.code), sort="name"),
             Column(_("资产编号"), "code", shown=False),
@@ -161,7 +161,7 @@ def list_assets(request: Request, number: str) -> HttpResponse:
             Column(_("坐落"), "where"),
             Column(_("保管人"), "keeper"),
         ],
-        views=[ALL, ListView(_("闲置"), "?use=idle"), ListView(_("去向待核实"), "?use=missing")],
+        views=[ALL, ListTab(_("闲置"), "?use=idle"), ListTab(_("去向待核实"), "?use=missing")],
         filters=[
             SearchFilter(_("名称、编号或坐落"), ["name", "code", "where"], storable=True),
             ChoiceFilter("kind", _("类别"), Asset.Kind.choices),
@@ -195,7 +195,7 @@ def _receipt_cell(row: Money) -> Cell:
     return Cell(_("查看"), reverse("photo", args=[row.receipt.uuid])) if row.receipt else Cell()
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def list_money(request: Request, number: str) -> HttpResponse:
     """List every money line of a group's account, newest first."""
     books = staff.get_kept_books(request, number)
@@ -215,7 +215,7 @@ def list_money(request: Request, number: str) -> HttpResponse:
             Column(_("支出"), lambda row: staff.money_cell(0 if row.incoming else row.fen), numeric=True),
             Column(_("票据"), _receipt_cell, exported=False),
         ],
-        views=[ALL, *(ListView(word, f"?way={name}") for name, (word, _condition) in ways.items())],
+        views=[ALL, *(ListTab(word, f"?way={name}") for name, (word, _condition) in ways.items())],
         filters=[
             SearchFilter(_("摘要"), ["what"]),
             _any_of("way", _("收支"), ways),
@@ -229,11 +229,11 @@ def _posted_cell(row: Statement) -> Cell:
     return Cell(_("已张贴"), style=staff.DONE) if row.posted_on else Cell(_("待张贴"), style=staff.WAITING)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def list_statements(request: Request, number: str) -> HttpResponse:
     """List the account statements and member lists that were created for public posting."""
     books = staff.get_kept_books(request, number)
-    rows = gate.visible(books.statements.select_related("thread").defer("content"), request.viewer, "list")
+    rows = gate.filter_visible(books.statements.select_related("thread").defer("content"), request.viewer, "list")
     states: dict[str, tuple[Text, Q]] = {
         "made": (_("待张贴"), Q(posted_on=None)),
         "posted": (_("已张贴"), Q(posted_on__isnull=False)),
@@ -251,7 +251,7 @@ def list_statements(request: Request, number: str) -> HttpResponse:
             Column(_("张贴日期"), "posted_on", sort="posted_on"),
             Column(_("异议截止"), "objections_on", sort="objections_on"),
         ],
-        views=[ALL, ListView(_("待张贴"), "?state=made")],
+        views=[ALL, ListTab(_("待张贴"), "?state=made")],
         filters=[
             ChoiceFilter("kind", _("类别"), Statement.Kind.choices),
             _any_of("state", _("状态"), states),
@@ -260,7 +260,7 @@ def list_statements(request: Request, number: str) -> HttpResponse:
     )
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def list_payouts(request: Request, number: str) -> HttpResponse:
     """List a collective's payout plans."""
     books = staff.get_kept_books(request, number)
@@ -269,7 +269,7 @@ def list_payouts(request: Request, number: str) -> HttpResponse:
         books,
         "payouts",
         ("plan",),
-        rows=gate.visible(books.payouts.select_related("thread"), request.viewer, "list").order_by("-pk"),
+        rows=gate.filter_visible(books.payouts.select_related("thread"), request.viewer, "list").order_by("-pk"),
         columns=[
             Column(_("分配方案"), lambda row: Cell(row.title, staff.page_of(row), row.thread.number)),
             Column(_("状态"), staff.payout_state_cell, sort="state"),

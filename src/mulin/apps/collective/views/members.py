@@ -25,10 +25,10 @@ from mulin.apps.collective.views import staff
 from mulin.apps.collective.views.lists import ALL, serve_section
 from mulin.core import gate
 from mulin.core.access import person_lookup
-from mulin.core.exports import Disclosure, uuids_in
-from mulin.core.pages import Request, page
-from mulin.core.places.actions import clean_name
-from mulin.core.places.normal import tidy
+from mulin.core.exports import Disclosure, iter_column_uuids
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.actions import clean_place_name
+from mulin.core.places.normal import collapse_whitespace
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -36,7 +36,7 @@ from mulin.core.workbench import (
     Column,
     Export,
     Link,
-    ListView,
+    ListTab,
     Record,
     SearchFilter,
     TimelineItem,
@@ -49,13 +49,13 @@ GONE = _("已迁出或去世")
 def _admit(books: Books, form: member_forms.MemberForm, **acting: Any) -> None:
     said = form.cleaned_data
     outside = said["outside"] or said["kind"] == Stake.Kind.COLLECTIVE or members.OUTSIDE.search(said["who"])
-    person = None if outside else person_lookup.named(form, "who", acting["by"])
+    person = None if outside else person_lookup.resolve_person_field(form, "who", acting["by"])
     facts = {name: said[name] for name in ("shares", "starts_on", "why", "kind")}
     row = Stake(
         person=person,
-        name=person.name if person else clean_name(members.OUTSIDE.sub("", said["who"]), 120),
+        name=person.name if person else clean_place_name(members.OUTSIDE.sub("", said["who"]), 120),
         birth_year=None if person else said["birth_year"],
-        household=tidy(said["household"]),
+        household=collapse_whitespace(said["household"]),
         account=said["account"] or "",
         **facts,
     )
@@ -112,7 +112,9 @@ def _serve_stake(request: Request, books: Books, stake: Stake, rows: QuerySet[St
         "household": build(
             _("变更户号"),
             partial(member_forms.HouseholdForm, initial={"household": stake.household}),
-            lambda household, **acting: members.set_household(stake=stake, household=tidy(household), **acting),
+            lambda household, **acting: members.set_household(
+                stake=stake, household=collapse_whitespace(household), **acting
+            ),
             offered=stake.kind != Stake.Kind.COLLECTIVE,
             note=_("还没有发的分红随之改由新的一户领。本人会收到通知。"),
             icon="users-round",
@@ -161,11 +163,11 @@ def _serve_stake(request: Request, books: Books, stake: Stake, rows: QuerySet[St
     return serve_record(request, record, actions, next_step="end" if context["gone"] else "change")
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def roll(request: Request, number: str) -> HttpResponse:
     """List a collective's members with their stakes; `?stake=` opens one stake."""
     books, today = staff.get_kept_books(request, number), timezone.localdate()
-    rows = gate.visible(books.stakes.select_related("person__place"), request.viewer, "list")
+    rows = gate.filter_visible(books.stakes.select_related("person__place"), request.viewer, "list")
     stake = None
     with suppress(ValueError):
         stake = rows.filter(uuid=UUID(request.GET.get("stake", ""))).first()
@@ -215,7 +217,7 @@ def roll(request: Request, number: str) -> HttpResponse:
         return Cell(row.name, f"?stake={row.uuid}", tags=tuple((word, tone) for shown, word, tone in tags if shown))
 
     def name_members(found: QuerySet[Stake]) -> Disclosure:
-        return Disclosure(uuids_in(found, "person__uuid"), "portion", gettext_noop("导出集体成员名册"))
+        return Disclosure(iter_column_uuids(found, "person__uuid"), "portion", gettext_noop("导出集体成员名册"))
 
     return serve_section(
         request,
@@ -242,7 +244,7 @@ def roll(request: Request, number: str) -> HttpResponse:
             Column(_("户号"), "household", sort="household"),
             Column(_("账号尾号"), lambda row: row.account[-4:], exported=False),
         ],
-        views=[ALL, *(ListView(word, f"?state={name}") for name, (word, _condition) in states.items())],
+        views=[ALL, *(ListTab(word, f"?state={name}") for name, (word, _condition) in states.items())],
         filters=[
             SearchFilter(_("姓名或户号"), ["name", "household"]),
             ChoiceFilter(

@@ -19,21 +19,21 @@ from mulin.apps.collective.views import staff
 from mulin.apps.collective.views.decisions import describe_decision, find_meeting_step
 from mulin.core import gate
 from mulin.core.exports import Disclosure
-from mulin.core.pages import Request, page
-from mulin.core.pdf_response import as_pdf
-from mulin.core.saving import saved
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.pdf_response import render_pdf_response
+from mulin.core.saving import build_spreadsheet_response
 from mulin.core.workbench import Action, Record, serve_record
 
 
 def _payout(request: Request, number: str) -> Payout:
     rows = Payout.objects.select_related("thread", "books__thread", "books__group__place")
-    return gate.get(rows, request.viewer, "read", thread__number=number)
+    return gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
 
 
 def _all_portions(request: Request, row: Payout) -> tuple[list[Portion], Disclosure]:
     """Return all of a payout's portions and the `Disclosure` of exporting them; bookkeeper only."""
-    gate.need(request.viewer, "keep", row)
-    found = gate.visible(row.portions.select_related("stake__person__place"), request.viewer, "export")
+    gate.require_permission(request.viewer, "keep", row)
+    found = gate.filter_visible(row.portions.select_related("stake__person__place"), request.viewer, "export")
     if not (portions := list(found.order_by("stake"))):
         raise Http404
     people = [one.stake.person.uuid for one in portions if one.stake.person]
@@ -86,7 +86,7 @@ def _build_actions(request: Request, row: Payout, payments: list[households.Paym
 
 
 def _list_left_out(request: Request, row: Payout) -> dict[str, Any]:
-    residents = gate.visible(households.find_unlisted(row.books), request.viewer, "list").select_related("place")
+    residents = gate.filter_visible(households.find_unlisted(row.books), request.viewer, "list").select_related("place")
     members = households.list_left_out(row.books, timezone.localdate())
     return {
         "left_out": [(stake, households.describe_home(stake), why) for stake, why in members],
@@ -94,13 +94,15 @@ def _list_left_out(request: Request, row: Payout) -> dict[str, Any]:
     }
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def payout(request: Request, number: str) -> HttpResponse:
     """Show a payout plan and, once decided, how its portions add up; `?save` downloads the bank file."""
     row, by = _payout(request, number), request.viewer
     if "save" in request.GET:
         portions, discloses = _all_portions(request, row)
-        if file := saved(request, row.title, partial(paper.for_the_bank, row, portions), discloses=discloses):
+        if file := build_spreadsheet_response(
+            request, row.title, partial(paper.for_the_bank, row, portions), discloses=discloses
+        ):
             return file
         raise Http404
     hers = row.portions.filter(stake__person__uuid=by.person).select_related("stake") if by.person else None
@@ -110,12 +112,14 @@ def payout(request: Request, number: str) -> HttpResponse:
         "books": row.books,
         "plan": wording.plan(row),
         "proved": wording.proved(row) if row.members else [],
-        "hers": [wording.portion(one, row) for one in gate.visible(hers, by, "read")] if hers is not None else [],
+        "hers": [wording.portion(one, row) for one in gate.filter_visible(hers, by, "read")]
+        if hers is not None
+        else [],
         "own_shares": households.describe_own_shares(row.books, timezone.localdate()) if draft else "",
         "left_out_summary": households.summarise_left_out(row.books, timezone.localdate()) if draft else "",
         **describe_decision(row.thread, row if draft else None),
     }
-    if not gate.may(by, "keep", row):
+    if not gate.has_permission(by, "keep", row):
         if request.method == "POST":
             raise Http404
         return render(request, "collective/payout.html", context)
@@ -147,10 +151,10 @@ def payout(request: Request, number: str) -> HttpResponse:
     return serve_record(request, record, _build_actions(request, row, payments), next_step=next_step)
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def sheet(request: Request, number: str) -> HttpResponse:
     """Return the PDF of receipt strips on which members sign for their payout."""
     row = _payout(request, number)
     portions, discloses = _all_portions(request, row)
     made = paper.to_sign(row, portions, timezone.localdate())
-    return as_pdf("record", made, file=number, place_path=row.books.place_path, discloses=discloses)
+    return render_pdf_response("record", made, file=number, place_path=row.books.place_path, discloses=discloses)

@@ -28,19 +28,19 @@ from mulin.apps.collective.views.books_list import list_books
 from mulin.core import gate
 from mulin.core.exports import NOBODY, Disclosure
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
-from mulin.core.pdf_response import as_pdf
-from mulin.core.places.queries import community_title
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.pdf_response import render_pdf_response
+from mulin.core.places.queries import get_community_title
 from mulin.core.records import money
-from mulin.core.records.fragment_cache import built
-from mulin.core.records.queries import as_of, with_head
+from mulin.core.records.fragment_cache import get_cached_fragment
+from mulin.core.records.queries import annotate_register_head, pin_register_head
 from mulin.core.workbench import Record, serve_list, serve_record
 
 ROWS, YEARS, POSTED = 20, 10, 12
 SHOWN = ("day", "kind", "what", "fen", "incoming", "counters")  # of a line of money
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def overview(request: Request) -> HttpResponse:
     """List the groups that keep public books, with the rules. Bookkeepers get the staff list instead."""
     by, rule = request.viewer, LocalRule.get_in_force(timezone.localdate())
@@ -49,8 +49,8 @@ def overview(request: Request) -> HttpResponse:
         return serve_list(request, list_books(request, rule), "collective/books_list.html", context)
     if request.method == "POST":
         raise Http404
-    rows = gate.visible(Books.objects.select_related("thread", "group"), by, "list").order_by("place_path", "pk")
-    shown = [(row, community_title(row.place_path)) for row in rows]
+    rows = gate.filter_visible(Books.objects.select_related("thread", "group"), by, "list").order_by("place_path", "pk")
+    shown = [(row, get_community_title(row.place_path)) for row in rows]
     return render(request, "collective/overview.html", {**context, "rows": shown})
 
 
@@ -71,15 +71,17 @@ def _with_her_shares(by: Viewer, today: date) -> QuerySet[Books]:
     rows = Books.objects.select_related("thread", "group")
     if not by.person:
         return rows
-    hers = gate.visible(Stake.objects.filter(books=OuterRef("pk"), person__uuid=by.person), by, "read")
+    hers = gate.filter_visible(Stake.objects.filter(books=OuterRef("pk"), person__uuid=by.person), by, "read")
     return rows.annotate(her_shares=Subquery(queries.on(hers, today).values("shares")[:1]))
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def village(request: Request, number: str) -> HttpResponse:
     """Show a group's assets, leases and accounts for this year or an earlier one."""
     by, today = request.viewer, timezone.localdate()
-    books = gate.get(with_head(_with_her_shares(by, today)), by, "read", thread__number=number)
+    books = gate.get_visible_or_404(
+        annotate_register_head(_with_her_shares(by, today)), by, "read", thread__number=number
+    )
     years = range(today.year, max(books.opened_on.year - 1, today.year - YEARS), -1)
     year = next((one for one in years if str(one) == request.GET.get("year")), today.year)
 
@@ -101,32 +103,32 @@ def village(request: Request, number: str) -> HttpResponse:
         }
         return render_to_string("collective/board_whole.html", context)
 
-    with as_of(books.head):  # type: ignore[attr-defined]
-        whole = built(f"board.{number}.{today}?{request.GET.urlencode()}", draw)
+    with pin_register_head(books.head):  # type: ignore[attr-defined]
+        whole = get_cached_fragment(f"board.{number}.{today}?{request.GET.urlencode()}", draw)
     # The cached board is shared by all readers, so the viewer's own shares are added outside it.
     shares = getattr(books, "her_shares", None)
     stake = None if shares is None else wording.shares(shares)
-    context = {"books": books, "whole": whole, "stake": stake, "keeps": gate.may(by, "keep", books)}
+    context = {"books": books, "whole": whole, "stake": stake, "keeps": gate.has_permission(by, "keep", books)}
     return render(request, "collective/board.html", context)
 
 
 def _statement(request: Request, number: str) -> Statement:
     rows = Statement.objects.select_related("thread", "books__thread", "books__group__place", "photo")
-    return gate.get(rows, request.viewer, "read", thread__number=number)
+    return gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def statement(request: Request, number: str) -> HttpResponse:
     """Show a frozen statement with its hash and any later corrections."""
     row = _statement(request, number)
-    plain, keeps = json.loads(row.content), gate.may(request.viewer, "keep", row)
+    plain, keeps = json.loads(row.content), gate.has_permission(request.viewer, "keep", row)
     context: dict[str, Any] = {"statement": row, "books": row.books}
     if row.kind == Statement.Kind.ACCOUNT:
         later = list(queries.corrections(row))
         context |= _told(plain) | {
-            "table": money.table(queries.stated(row), KINDS),
-            "later": money.table(later, KINDS),
-            "corrected": plain["closing"] + money.totals(later).left,
+            "table": money.build_money_table(queries.stated(row), KINDS),
+            "later": money.build_money_table(later, KINDS),
+            "corrected": plain["closing"] + money.compute_money_totals(later).left,
         }
     else:
         context |= {"members": plain.get("members", len(plain["stakes"])), "shares": wording.shares(plain["shares"])}
@@ -156,15 +158,15 @@ def statement(request: Request, number: str) -> HttpResponse:
     return serve_record(request, record, {"post": post}, next_step="post")
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def wall(request: Request, number: str) -> HttpResponse:
     """Return a statement as a PDF for posting. Only the bookkeeper gets member lists, which stay off the web."""
     row = _statement(request, number)
     link = request.build_absolute_uri(reverse("collective:statement", args=[number]))
     discloses = NOBODY
     if row.kind == Statement.Kind.MEMBERS:
-        gate.need(request.viewer, "keep", row)
+        gate.require_permission(request.viewer, "keep", row)
         people = (one.person.uuid for one in paper.listed_stakes(row) if one.person)
         discloses = Disclosure(people, "address", gettext_noop("打印集体成员名单"))
     made = (paper.members if row.kind == Statement.Kind.MEMBERS else paper.account)(row, timezone.localdate(), link)
-    return as_pdf("record", made, file=number, place_path=row.books.place_path, discloses=discloses)
+    return render_pdf_response("record", made, file=number, place_path=row.books.place_path, discloses=discloses)

@@ -93,8 +93,10 @@ ENTRIES = {
 
 def get_kept_books(request: Request, number: str) -> Books:
     """Return the books with this number, or raise 404 unless the viewer is their bookkeeper."""
-    books = gate.get(Books.objects.select_related("thread", "group"), request.viewer, "read", thread__number=number)
-    gate.need(request.viewer, "keep", books)
+    books = gate.get_visible_or_404(
+        Books.objects.select_related("thread", "group"), request.viewer, "read", thread__number=number
+    )
+    gate.require_permission(request.viewer, "keep", books)
     return books
 
 

@@ -24,20 +24,20 @@ from mulin.apps.culture.rules import filing
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups import actions as groups
-from mulin.core.groups.models import Group, Kind, Membership
-from mulin.core.groups.queries import officers, runs
+from mulin.core.groups.models import Group, GroupKind, Membership
+from mulin.core.groups.queries import list_office_holders, may_manage_group
 from mulin.core.notifications import personal
-from mulin.core.people.consent import is_child
+from mulin.core.people.consent import may_be_under_14
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key, tidy
-from mulin.core.places.permission import need_at
-from mulin.core.places.version import fingerprint
+from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.version import compute_row_fingerprint
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked_or_404
-from mulin.core.records.writing import Writer, writing
-from mulin.core.refusals import Changed, Refusal, need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.locking import lock_row_or_404
+from mulin.core.records.writing import RegisterWriter, write_to_register
+from mulin.core.refusals import Changed, Refusal, require
 
 THREAD, RUN, FILE, KEEP = "association", "activity.run", "association.file", "keep"
 LEADER = "负责人"
@@ -59,16 +59,16 @@ class About:
 
 def take(number: str, by: Viewer, verb: str = KEEP) -> Association:
     """Lock and return an association, or raise 404 if the actor lacks the permission."""
-    row = locked_or_404(Association, "thread", "group", thread__number=number)
-    gate.need(by, verb, row)
+    row = lock_row_or_404(Association, "thread", "group", thread__number=number)
+    gate.require_permission(by, verb, row)
     return row
 
 
 def _open(row: Association) -> None:
-    need(row.state != filing.CLOSED, _("%(name)s已经解散了。") % {"name": row})
+    require(row.state != filing.CLOSED, _("%(name)s已经解散了。") % {"name": row})
 
 
-def _move(writer: Writer, row: Association, verb: str, **facts: Any) -> None:
+def _move(writer: RegisterWriter, row: Association, verb: str, **facts: Any) -> None:
     row.state = filing.fold([*(line.verb for line in writer.list_thread_entries(row.thread)), verb])
     writer.add_entry(row.thread, verb, facts)
     row.save()
@@ -77,9 +77,11 @@ def _move(writer: Writer, row: Association, verb: str, **facts: Any) -> None:
 
 def _namesake(name: str, path: str) -> Group | None:
     """Return an unfiled association or team of this name at the place; refuse any other group so named."""
-    same = Group.objects.filter(name_key=name_key(name, groups.LONGEST_NAME), place_path=path, ended_on=None).first()
+    same = Group.objects.filter(
+        name_key=build_name_key(name, groups.LONGEST_NAME), place_path=path, ended_on=None
+    ).first()
     if same is not None:
-        need(same.kind in {Kind.ASSOCIATION, Kind.TEAM}, filing.EXCLUDED)
+        require(same.kind in {GroupKind.ASSOCIATION, GroupKind.TEAM}, filing.EXCLUDED)
         if known := queries.rows().filter(group=same).first():
             raise Refusal(_("这里已经有“%(name)s”了：%(number)s。") % {"name": known, "number": known.number})
     return same
@@ -97,38 +99,40 @@ def found(
     key: str = "",
 ) -> Association:
     """Create an association as an idea, with a number and a public page at once so that others can join."""
-    need_at(by, RUN, place.path)
+    require_permission_at(by, RUN, place.path)
     filing.need_neighbours(founders, about.name)
-    with writing(by=by, now=now) as writer:
-        if (earlier := idempotency.claim(key, now=now)) is not None:
+    with write_to_register(by=by, now=now) as writer:
+        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return queries.rows().get(thread__number=earlier)
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # two of one name would both find none
         group = _namesake(about.name, place.path)
         thread = writer.open_thread(
-            kind=THREAD, place_code=place.code, place_path=place.path, state=filing.IDEA, year=local_day(now).year,
-            title=tidy(about.name), public=True,
+            kind=THREAD, place_code=place.code, place_path=place.path, state=filing.IDEA, year=to_local_date(now).year,
+            title=collapse_whitespace(about.name), public=True,
         )  # fmt: skip
         new = group is None
         if group is None:
             # As the system: permission was checked above, and workers have none for groups in general.
-            group = groups.found_group(
-                key=thread.number, kind=Kind.ASSOCIATION, name=about.name, place=place, phone=about.phone,
+            group = groups.create_group(
+                key=thread.number, kind=GroupKind.ASSOCIATION, name=about.name, place=place, phone=about.phone,
                 by=SYSTEM, now=now,
             )  # fmt: skip
         elif about.phone:
-            group.phone = tidy(about.phone)
+            group.phone = collapse_whitespace(about.phone)
             group.save(update_fields=["phone"])
-        row = Association.objects.create(thread=thread, group=group, **{n: tidy(getattr(about, n)) for n in TOLD})
+        row = Association.objects.create(
+            thread=thread, group=group, **{n: collapse_whitespace(getattr(about, n)) for n in TOLD}
+        )
         writer.add_entry(thread, "association_begun", {"kind": row.kind, "field": row.field})
         _lead(row, leader, now, new=new)
         _admit(row, [leader, *members], now, new=new)
-        idempotency.settle(key, thread.number)
+        idempotency.store_form_token_result(key, thread.number)
     return row
 
 
 def version(row: Association) -> str:
     """Return a fingerprint of an association's editable fields, to detect concurrent edits."""
-    return fingerprint(row, *TOLD) + groups.group_version(row.group)
+    return compute_row_fingerprint(row, *TOLD) + groups.compute_group_version(row.group)
 
 
 def describe(*, number: str, about: About, by: Viewer, now: datetime, based_on: str = "") -> None:
@@ -136,36 +140,36 @@ def describe(*, number: str, about: About, by: Viewer, now: datetime, based_on: 
 
     Once it is filed, only the sub-district may change its name, kind and field.
     """
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         row = take(number, by)
         _open(row)
         if based_on and based_on != version(row):
             raise Changed(_("您打开以后，有人改过这个组织。您写的还在，请对照新的内容再保存一次。"))
-        group, name = row.group, tidy(about.name)
+        group, name = row.group, collapse_whitespace(about.name)
         if (name, about.kind, about.field) != (group.name, row.kind, row.field):
             allowed = row.state == filing.IDEA or by.can(FILE, group.place_path)
-            need(allowed, _("名称、类别和领域是备过案的，要改请找街道。"))
-            if name_key(name, groups.LONGEST_NAME) != group.name_key:
+            require(allowed, _("名称、类别和领域是备过案的，要改请找街道。"))
+            if build_name_key(name, groups.LONGEST_NAME) != group.name_key:
                 filing.need_neighbours(filing.NEIGHBOURS, name)
-                need(not _namesake(name, group.place_path), _("这里已经有一个同名的组织了。"))
+                require(not _namesake(name, group.place_path), _("这里已经有一个同名的组织了。"))
             writer.add_entry(row.thread, "association_changed", {"kind": about.kind, "field": about.field})
             writer.update_thread(row.thread, title=name)
-        groups.edit_group(
+        groups.update_group(
             group=group, name=name, name_en=group.name_en, phone=about.phone, hours=group.hours, by=SYSTEM, now=now
         )
-        Association.objects.filter(pk=row.pk).update(**{n: tidy(getattr(about, n)) for n in TOLD})
+        Association.objects.filter(pk=row.pk).update(**{n: collapse_whitespace(getattr(about, n)) for n in TOLD})
 
 
 def _lead(row: Association, person: Person, now: datetime, *, new: bool = False) -> None:
-    today = local_day(now)
-    need(not is_child(person.birth_year, today, person.birth_date), _("孩子不能当负责人。"))
-    held = [] if new else list(officers(row.group, today).filter(title=LEADER).exclude(ends_on=today))
+    today = to_local_date(now)
+    require(not may_be_under_14(person.birth_year, today, person.birth_date), _("孩子不能当负责人。"))
+    held = [] if new else list(list_office_holders(row.group, today).filter(title=LEADER).exclude(ends_on=today))
     if [office.person_id for office in held] == [person.pk]:
         return
     for office in held:
-        end = groups.take_back_office if office.starts_on == today else groups.end_office
+        end = groups.delete_mistaken_office if office.starts_on == today else groups.end_office
         end(office=office, by=SYSTEM, now=now)
-    groups.appoint(group=row.group, title=LEADER, person=person, starts_on=today, by=SYSTEM, now=now)
+    groups.appoint_to_office(group=row.group, title=LEADER, person=person, starts_on=today, by=SYSTEM, now=now)
 
 
 def hand_over(*, number: str, leader: Person, by: Viewer, now: datetime) -> None:
@@ -180,7 +184,7 @@ def hand_over(*, number: str, leader: Person, by: Viewer, now: datetime) -> None
 def _admit(row: Association, people: Sequence[Person], now: datetime, *, new: bool = False) -> int:
     there = set() if new else set(queries.members(row).values_list("person", flat=True))
     fresh = [one for one in dict.fromkeys(people) if one.pk not in there]
-    alike = {"group_id": row.group_id, "starts_on": local_day(now)}
+    alike = {"group_id": row.group_id, "starts_on": to_local_date(now)}
     Membership.objects.bulk_create(Membership(person_id=one.pk, **alike) for one in fresh)
     return len(fresh)
 
@@ -196,16 +200,18 @@ def admit(*, number: str, people: Sequence[Person], by: Viewer, now: datetime) -
 def release(*, number: str, person: Person, by: Viewer, now: datetime) -> None:
     """Remove a person from an association; its leader must be replaced first."""
     with transaction.atomic():
-        row, today = take(number, by), local_day(now)
-        leads = officers(row.group, today).filter(title=LEADER, person=person).exclude(ends_on=today)
-        need(not leads.exists(), _("%(name)s是负责人，请先换一位。") % {"name": person.name})
-        groups.leave(group=row.group, person=person, by=SYSTEM, now=now)
+        row, today = take(number, by), to_local_date(now)
+        leads = list_office_holders(row.group, today).filter(title=LEADER, person=person).exclude(ends_on=today)
+        require(not leads.exists(), _("%(name)s是负责人，请先换一位。") % {"name": person.name})
+        groups.end_group_membership(group=row.group, person=person, by=SYSTEM, now=now)
 
 
 def _tell(row: Association, text: str, by: Viewer, now: datetime) -> None:
-    held = officers(row.group, local_day(now)).select_related("person")
+    held = list_office_holders(row.group, to_local_date(now)).select_related("person")
     people = dict.fromkeys(office.person for office in held if office.person)
-    personal.tell([personal.Note(person, row.number, text) for person in people], by=by, now=now)
+    personal.queue_personal_notes(
+        [personal.PersonalNote(person, row.number, text) for person in people], by=by, now=now
+    )
 
 
 def apply(*, number: str, by: Viewer, now: datetime) -> None:
@@ -213,8 +219,8 @@ def apply(*, number: str, by: Viewer, now: datetime) -> None:
 
     Only the number of members is checked now; the sub-district checks the documents.
     """
-    with writing(by=by, now=now) as writer:
-        row, terms = take(number, by), queries.terms(filing.FILED, local_day(now))
+    with write_to_register(by=by, now=now) as writer:
+        row, terms = take(number, by), queries.terms(filing.FILED, to_local_date(now))
         if row.applied_at is None:
             # The required funds and documents are passed as if present, so that only the member count can fail.
             filing.need_met(terms, members=queries.members(row).count(), fen=terms.fen, papers=terms.papers)
@@ -224,11 +230,11 @@ def apply(*, number: str, by: Viewer, now: datetime) -> None:
 
 def send_back(*, number: str, why: str, by: Viewer, now: datetime) -> None:
     """Return an association's filing request with a reason, and notify the officers."""
-    need(why.strip(), _("请写明原因。"))
-    with writing(by=by, now=now) as writer:
+    require(why.strip(), _("请写明原因。"))
+    with write_to_register(by=by, now=now) as writer:
         row = take(number, by, FILE)
-        need(row.applied_at, _("这个社团现在不能这样办，可能别人刚处理过。请看一看它现在的样子。"))
-        row.applied_at, row.why = None, tidy(why)
+        require(row.applied_at, _("这个社团现在不能这样办，可能别人刚处理过。请看一看它现在的样子。"))
+        row.applied_at, row.why = None, collapse_whitespace(why)
         _move(writer, row, "association_returned")
         _tell(row, _("%(name)s还不能备案：%(why)s") % {"name": row, "why": row.why}, by, now)
 
@@ -241,20 +247,20 @@ def file(
 
     The requirements in force on the day `on` apply.
     """
-    today = local_day(now)
+    today = to_local_date(now)
     day = on or today
-    groups.check_day(day)
-    need(day <= today, _("这一天还没到。办好了以后再记。"))
-    with writing(by=by, now=now) as writer:
+    groups.require_plausible_year(day)
+    require(day <= today, _("这一天还没到。办好了以后再记。"))
+    with write_to_register(by=by, now=now) as writer:
         row, terms = take(number, by, FILE), queries.terms(step, day)
-        need(not runs(by, row.group, today), _("您在这个社团里任职，请别的同事来办。"))
+        require(not may_manage_group(by, row.group, today), _("您在这个社团里任职，请别的同事来办。"))
         members = queries.members(row).count()
         row.applied_at, row.why = None, ""
         if step == filing.REGISTERED:
-            need(not row.filed_on or row.filed_on <= day, _("登记的日子不能比备案早。"))
+            require(not row.filed_on or row.filed_on <= day, _("登记的日子不能比备案早。"))
             row.registered_on, row.credit_code = day, filing.credit_code(code)
             taken = Association.objects.filter(credit_code=row.credit_code).exclude(pk=row.pk)
-            need(not taken.exists(), _("这个代码是另一个社团的。"))
+            require(not taken.exists(), _("这个代码是另一个社团的。"))
         else:
             row.filed_on = day
         asked = {"members": terms.members, "fen": terms.fen, "papers": list(terms.papers), "source": terms.source}
@@ -266,7 +272,7 @@ def file(
 
 def wake(*, number: str, by: Viewer, now: datetime) -> None:
     """Mark a dormant association as active again."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         row = take(number, by)
         row.why = ""
         _move(writer, row, "association_woke")
@@ -277,24 +283,24 @@ def stop(*, number: str, why: str, for_good: bool, by: Viewer, now: datetime) ->
 
     Only the sub-district may close a filed association.
     """
-    need(why.strip(), _("请写明原因。"))
-    with writing(by=by, now=now) as writer:
+    require(why.strip(), _("请写明原因。"))
+    with write_to_register(by=by, now=now) as writer:
         row = take(number, by, RUN if for_good else KEEP)
         ahead = Occasion.objects.filter(activity__group=row.group, ends_at__gt=now, cancelled=False).count()
-        need(not ahead, _("它还有 %(n)s 场活动没办。请先取消，报了名的人才会接到通知。") % {"n": ahead})
-        was, row.why, row.applied_at = row.state, tidy(why), None
+        require(not ahead, _("它还有 %(n)s 场活动没办。请先取消，报了名的人才会接到通知。") % {"n": ahead})
+        was, row.why, row.applied_at = row.state, collapse_whitespace(why), None
         _move(writer, row, "association_closed" if for_good else "association_asleep")
         if for_good:
-            need(was == filing.IDEA or by.can(FILE, row.group.place_path), _("备过案的社团要由街道办解散。"))
+            require(was == filing.IDEA or by.can(FILE, row.group.place_path), _("备过案的社团要由街道办解散。"))
             _tell(row, _("%(name)s：%(state)s。") % {"name": row, "state": row.get_state_display()}, by, now)
             if was != filing.IDEA:
-                _post(writer, row, local_day(now).year)
+                _post(writer, row, to_local_date(now).year)
             if row.group.ended_on is None:
-                groups.end_group(group=row.group, by=SYSTEM, now=now)
+                groups.dissolve_group(group=row.group, by=SYSTEM, now=now)
 
 
-def _post(writer: Writer, row: Association, year: int) -> None:
-    today = local_day(writer.now)
+def _post(writer: RegisterWriter, row: Association, year: int) -> None:
+    today = to_local_date(writer.now)
     figures, whole = asdict(queries.counted(row, year, today)), year < today.year or row.state == filing.CLOSED
     if not row.accounts.filter(year=year, figures=canon.dumps(figures), whole=whole).exists():
         said = {"figures": canon.dumps(figures), "whole": whole, "posted_on": today}
@@ -308,9 +314,11 @@ def post(*, number: str, year: int, by: Viewer, now: datetime) -> None:
 
     Posting again corrects them; the register keeps every version.
     """
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         row = take(number, by)
-        need(local_day(row.thread.opened_at).year <= year <= local_day(now).year, _("这一年没有这个社团的记录。"))
+        require(
+            to_local_date(row.thread.opened_at).year <= year <= to_local_date(now).year, _("这一年没有这个社团的记录。")
+        )
         _post(writer, row, year)
 
 
@@ -321,8 +329,8 @@ def set_terms(*, step: str, terms: filing.Terms, by: Viewer, now: datetime, key:
     """
     if not by.can_somewhere(FILE):
         raise Http404
-    groups.check_day(terms.starts_on)
+    groups.require_plausible_year(terms.starts_on)
     with transaction.atomic():
-        if idempotency.claim(key, now=now) is None:
+        if idempotency.claim_form_token(key, now=now) is None:
             said = asdict(terms) | {"papers": "\n".join(terms.papers)}
             FilingRule.objects.create(step=step, set_by=by.ref, set_at=now, **said)

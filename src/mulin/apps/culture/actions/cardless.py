@@ -27,7 +27,7 @@ from mulin.core.access import tokens
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people import guests
 from mulin.core.people.models import Consent, Purpose
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 Stage, State = Activity.Stage, SignUp.State
 LONGEST_DOOR = 60
@@ -48,7 +48,10 @@ def _write_receipt(number: str, receipt: Receipt) -> str:
 def find_by_receipt(number: str, receipt: Receipt) -> SignUp | None:
     """Return the sign-up that matches a receipt, under the server's current key or a former one."""
     rows = SignUp.objects.filter(activity__thread__number=number, code=receipt.code).exclude(secret_mac="")
-    row, macs = rows.select_related("occasion__room").first(), tokens.macs(_MAC, _write_receipt(number, receipt))
+    row, macs = (
+        rows.select_related("occasion__room").first(),
+        tokens.compute_macs_for_all_keys(_MAC, _write_receipt(number, receipt)),
+    )
     return row if row and any(constant_time_compare(row.secret_mac, mac) for mac in macs) else None
 
 
@@ -95,13 +98,13 @@ def admit_pending(held: ActivityTransaction, shift: Occasion | None) -> None:
 
 def _check_open(held: ActivityTransaction, shift: Occasion | None) -> None:
     if shift:
-        need(not shift.cancelled, _("这一场取消了。"))
-        need(held.writer.now < shift.ends_at, _("这一场已经结束了。帮忙要事先报名才记时间。"))
+        require(not shift.cancelled, _("这一场取消了。"))
+        require(held.writer.now < shift.ends_at, _("这一场已经结束了。帮忙要事先报名才记时间。"))
     else:
-        need(held.activity.traits.signs_up, _("这个活动不用报名，来就是了。"))
-        need(held.list_upcoming_occasions().exists(), _("这个活动已经办完或者取消了。"))
+        require(held.activity.traits.signs_up, _("这个活动不用报名，来就是了。"))
+        require(held.list_upcoming_occasions().exists(), _("这个活动已经办完或者取消了。"))
     waiting = unchecked.list_unchecked(held.writer.now).filter(activity=held.activity, occasion=shift)
-    need(waiting.count() < MOST_UNCHECKED, _("等社区核对的报名太多了。请打电话或者到窗口报名。"))
+    require(waiting.count() < MOST_UNCHECKED, _("等社区核对的报名太多了。请打电话或者到窗口报名。"))
 
 
 def sign_up(
@@ -112,22 +115,22 @@ def sign_up(
     Beyond the limit on unchecked sign-ups, the sign-up is pending until a worker checks it.
     """
     # The name is part of the token: whoever goes back a page to sign up her husband sends the same one again.
-    token = tokens.mac("sign-up-form", f"{key or secrets.token_hex()}\n{number}\n{order}\n{name}\n{phone}")
+    token = tokens.compute_mac("sign-up-form", f"{key or secrets.token_hex()}\n{number}\n{order}\n{name}\n{phone}")
     # Derived from the token, so a repeated submission gets the same receipt although only its MAC is stored.
-    secret = canon.code(tokens.mac("sign-up-secret", token), 8, 4)
+    secret = canon.code(tokens.compute_mac("sign-up-secret", token), 8, 4)
     with activity_transaction(number, by=by, now=now, key=token, check_permission=False) as held:
         if held.earlier_result is not None:
             return Receipt(held.earlier_result, secret)
         activity, shift = held.activity, None if order is None else held.get_occasion(order)
-        need(door.strip() and len(door) <= LONGEST_DOOR and phone.strip(), _("请写上门牌和电话。"))
+        require(door.strip() and len(door) <= LONGEST_DOOR and phone.strip(), _("请写上门牌和电话。"))
         _check_open(held, shift)
         places.catch_up(held)
         admit_pending(held, shift)
         state = choose_state(held, shift)
         full = _("这一场的帮手已经够了，谢谢您。请看看别的场次。") if shift else _("场地坐不下了，已经报满了。")
-        need(state != State.FULL, full)
+        require(state != State.FULL, full)
         # Always a new guest: matching the name would reveal who lives here or has signed up.
-        guest = guests.make_guest(name=name, phone=phone, place_path=activity.place_path, now=now)
+        guest = guests.create_guest(name=name, phone=phone, place_path=activity.place_path, now=now)
         agreed = {"purpose": Purpose.CONTACT, "subject": number, "wording": wording.describe_consent()}
         Consent.objects.create(person=guest, given_at=now, recorded_by=by.ref, **agreed)
         receipt = Receipt(signing.pick_code(set(activity.sign_ups.values_list("code", flat=True))), secret)
@@ -140,7 +143,7 @@ def sign_up(
             door=door.strip(),
             state=state if _has_allowance(held, shift) else State.PENDING,
             unchecked=True,
-            secret_mac=tokens.mac(_MAC, _write_receipt(number, receipt)),
+            secret_mac=tokens.compute_mac(_MAC, _write_receipt(number, receipt)),
             signed_at=now,
             recorded_by=by.ref,
         )
@@ -158,7 +161,7 @@ def accept(*, number: str, receipt: Receipt, by: Viewer, now: datetime) -> None:
     """Accept the place offered to the sign-up that a receipt identifies."""
     with activity_transaction(number, by=by, now=now, check_permission=False):
         row = _open(number, receipt)
-        need(row.state != State.PENDING, _("还没有轮到这个报名号。"))
+        require(row.state != State.PENDING, _("还没有轮到这个报名号。"))
         signing.accept(number=number, code=row.code, by=SYSTEM, now=now)
 
 

@@ -20,9 +20,9 @@ from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.core.gate import Viewer
 from mulin.core.notifications import personal
 from mulin.core.people import availability, guests, phone
-from mulin.core.people.actions.merging import merge_people, say_different
+from mulin.core.people.actions.merging import merge_people, record_not_duplicates
 from mulin.core.people.models import Person
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 State = SignUp.State
 Answer = Person | Literal["guest", "decline"]
@@ -36,7 +36,7 @@ def may_check(viewer: Viewer, place_path: str) -> bool:
 def _end(held: ActivityTransaction, row: SignUp, state: str) -> None:
     row.state, row.lost, row.untold = state, False, False
     row.save(update_fields=["state", "lost", "untold"])
-    personal.withdraw([places.about(row)], now=held.writer.now)
+    personal.withdraw_pending_notes([places.about(row)], now=held.writer.now)
 
 
 def _find_known_guest(guest: Person) -> Person:
@@ -46,7 +46,10 @@ def _find_known_guest(guest: Person) -> Person:
     """
     alike = guests.list_guests().filter(name_key=guest.name_key, place_path=guest.place_path)
     known = alike.exclude(pk__in=unchecked.list_unchecked_guests()).order_by("pk")
-    return next((one for one in known if phone.digits(one.phone) == phone.digits(guest.phone)), guest)
+    return next(
+        (one for one in known if phone.extract_phone_digits(one.phone) == phone.extract_phone_digits(guest.phone)),
+        guest,
+    )
 
 
 def _drop_double(held: ActivityTransaction, row: SignUp, person: Person) -> None:
@@ -60,22 +63,22 @@ def _drop_double(held: ActivityTransaction, row: SignUp, person: Person) -> None
         as_good = not twin.secret_mac and (twin.state in (State.IN, State.OFFERED) or twin.state == row.state)
         _end(held, row if row.state == State.PENDING or twin.pk < row.pk or as_good else twin, State.DOUBLE)
     elif (shift := row.occasion) and person != row.person and shift.ends_at > held.writer.now:
-        availability.need_free([availability.Span(person.pk, shift.starts_at, shift.ends_at)])
+        availability.require_helpers_available([availability.BusyPeriod(person.pk, shift.starts_at, shift.ends_at)])
 
 
 def _confirm(held: ActivityTransaction, row: SignUp, guest: Person, resident: Person | None) -> None:
     by, now = held.writer.by, held.writer.now
     person = resident or _find_known_guest(guest)
-    need(not person.left_on, _("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
-    need(person == guest or guest.guest, _("这条报名已经并到一位居民的档案里了，请重新打开这一页。"))
+    require(not person.left_on, _("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
+    require(person == guest or guest.guest, _("这条报名已经并到一位居民的档案里了，请重新打开这一页。"))
     _drop_double(held, row, person)
     row.person, row.unchecked, row.door = person, False, row.door if person.guest else ""
     row.save(update_fields=["unchecked", "door"])
     if person != guest:
         merge_people(keep=person, other=guest, by=by, now=now)
         held.activity.refresh_from_db()
-    for namesake in guests.find_namesakes(person) if person.guest else ():
-        say_different(one=person, other=namesake, by=by, now=now)
+    for namesake in guests.list_resident_namesakes(person) if person.guest else ():
+        record_not_duplicates(one=person, other=namesake, by=by, now=now)
     if row.state == State.PENDING:
         cardless.end_pending(held, row, cardless.choose_state(held, row.occasion))
     closes_at = held.activity.closes_at

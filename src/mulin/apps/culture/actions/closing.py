@@ -13,10 +13,10 @@ from mulin.apps.culture.models import Activity
 from mulin.apps.culture.rules import window
 from mulin.core.gate import Viewer
 from mulin.core.notifications import personal
-from mulin.core.notifications.short_forms import Short, brief_time
-from mulin.core.records.days import local_day, midnight
-from mulin.core.records.writing import stamp
-from mulin.core.refusals import need
+from mulin.core.notifications.short_forms import ShortMessage, format_brief_time
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.records.writing import format_chain_timestamp
+from mulin.core.refusals import require
 
 LEAST = timedelta(hours=1)
 
@@ -25,7 +25,7 @@ def _move_end(held: ActivityTransaction, closes_at: datetime) -> None:
     activity = held.activity
     activity.closes_at = activity.look_at = closes_at
     activity.save(update_fields=["closes_at", "look_at"])
-    held.writer.add_entry(activity.thread, "sign_up_end_moved", {"closes": stamp(closes_at)})
+    held.writer.add_entry(activity.thread, "sign_up_end_moved", {"closes": format_chain_timestamp(closes_at)})
 
 
 def bring_forward(held: ActivityTransaction, starts: datetime) -> None:
@@ -33,8 +33,8 @@ def bring_forward(held: ActivityTransaction, starts: datetime) -> None:
     activity, now = held.activity, held.writer.now
     if activity.stage != Activity.Stage.OPEN or not activity.closes_at:
         return
-    if local_day(starts) <= local_day(activity.closes_at):
-        last_hour = midnight(local_day(starts)) - LEAST
+    if to_local_date(starts) <= to_local_date(activity.closes_at):
+        last_hour = start_of_day(to_local_date(starts)) - LEAST
         closes_at = window.usual_end(starts, now) or last_hour
         if closes_at >= now + LEAST:
             _move_end(held, closes_at)
@@ -50,23 +50,25 @@ def change(*, number: str, closes_at: datetime, by: Viewer, now: datetime, key: 
             return
         activity = held.activity
         places.catch_up(held)
-        need(activity.stage == Activity.Stage.OPEN, _("报名已经截止，截止时间不能再改。后来的人仍然可以报名候补。"))
+        require(activity.stage == Activity.Stage.OPEN, _("报名已经截止，截止时间不能再改。后来的人仍然可以报名候补。"))
         if closes_at == activity.closes_at:
             return
-        need(closes_at >= now + LEAST, _("报名截止的时间已经过了，或者不到一小时。请往后定。"))
+        require(closes_at >= now + LEAST, _("报名截止的时间已经过了，或者不到一小时。请往后定。"))
         first = activity.occasions.filter(cancelled=False).aggregate(at=Min("starts_at"))["at"]
-        need(first, _("这个活动已经办完或者取消了。"))
+        require(first, _("这个活动已经办完或者取消了。"))
         # The draw takes place in the night after the deadline, so the first date must be on a later day.
-        need(local_day(closes_at) < local_day(first), _("报名最晚要在头一次的前一天截止：签是截止那天夜里抽的。"))
+        require(
+            to_local_date(closes_at) < to_local_date(first), _("报名最晚要在头一次的前一天截止：签是截止那天夜里抽的。")
+        )
         _move_end(held, closes_at)
         entered = activity.sign_ups.filter(state=places.State.ENTERED).select_related("person").order_by("pk")
         title = activity.title
         text = f"“{title}”：报名改到{spoken(closes_at)}截止，第二天早上出结果。"
-        short = Short(f"报名改到{brief_time(closes_at)}截止", title=title)
+        short = ShortMessage(f"报名改到{format_brief_time(closes_at)}截止", title=title)
         notes = [
-            personal.Note(row.person, places.about(row), text, short=short, until=closes_at)
+            personal.PersonalNote(row.person, places.about(row), text, short=short, until=closes_at)
             for row in entered
             if row.person
         ]
-        personal.withdraw([note.about for note in notes], now=now)
-        personal.tell(notes, now=now, by=by)
+        personal.withdraw_pending_notes([note.about for note in notes], now=now)
+        personal.queue_personal_notes(notes, now=now, by=by)

@@ -12,17 +12,17 @@ from mulin.apps.culture.actions.holding import ActivityTransaction, name_leader_
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.core.groups.models import Membership, Office
-from mulin.core.groups.queries import in_office
+from mulin.core.groups.queries import filter_offices_held_on
 from mulin.core.notifications import appointments, hearing, personal, watching
-from mulin.core.notifications.appointments import Change, Subject
-from mulin.core.notifications.date_wording import Phrase, Slot, Style
+from mulin.core.notifications.appointments import AppointmentSubject, DateChange
+from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot
 from mulin.core.notifications.models import Notification, Setback
 from mulin.core.people.models import Person, Vacancy
 from mulin.core.places.models import Facility
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 MAY_COME_BACK = timedelta(days=366)
-STYLE = Style(
+STYLE = DateWordingStyle(
     "activity",
     heading="“{title}”：",
     new=Phrase("加了{n}场：{when}，{place}。", "加场：{when}，{place}", "加了一场"),
@@ -45,7 +45,7 @@ def find_concerned(activity: Activity, now: datetime) -> tuple[list[Person], dic
     People recorded as having left are included: their messages are held back, and are still there if the
     departure was a mistake.
     """
-    today = local_day(now)
+    today = to_local_date(now)
     gone = Q(person__left_on__gte=today - MAY_COME_BACK)
     listed = activity.sign_ups.filter(Q(state__in=ACTIVE) | gone, person__isnull=False)
     leaders = [activity.leader_id, activity.parent.leader_id if activity.parent else None]
@@ -54,7 +54,9 @@ def find_concerned(activity: Activity, now: datetime) -> tuple[list[Person], dic
     found |= Q(pk__in=Vacancy.objects.filter(subject__in=vacant).values("departure__person"))
     if activity.group_id:
         offices = Office.objects.filter(group=activity.group_id)
-        found |= Q(pk__in=in_office(offices, today).values("person")) | Q(pk__in=offices.filter(gone).values("person"))
+        found |= Q(pk__in=filter_offices_held_on(offices, today).values("person")) | Q(
+            pk__in=offices.filter(gone).values("person")
+        )
         if activity.traits.regular:
             members = Membership.objects.filter(Q(ends_on=None) | Q(ends_on__gte=today) | gone, group=activity.group_id)
             found |= Q(pk__in=members.values("person"))
@@ -82,22 +84,22 @@ def announce_dates(held: ActivityTransaction, changed: Sequence[tuple[Occasion, 
     """Notify everybody concerned about saved occasions, each given with its previous time and place."""
     activity = held.activity
     link = reverse("culture:activity", args=[activity.number])
-    subject = Subject(
+    subject = AppointmentSubject(
         activity.number, STYLE, activity.title, link, nothing_left=not held.list_upcoming_occasions().exists()
     )
     everybody, helpers = find_concerned(activity, held.writer.now)
     warned = _list_closed_rooms(activity)
     changes = {
-        row.pk: Change(str(row.order), was, get_slot(row), row.why, bool(was and was.place.startswith(warned)))
+        row.pk: DateChange(str(row.order), was, get_slot(row), row.why, bool(was and was.place.startswith(warned)))
         for row, was in changed
     }
     notices = [
         notice
         for key, change in changes.items()
-        for notice in appointments.for_people([*everybody, *helpers.get(key, ())], subject, change)
+        for notice in appointments.build_notices_for_people([*everybody, *helpers.get(key, ())], subject, change)
     ]
     bystanders = [(subject, change) for change in changes.values()]
-    appointments.announce(notices, now=held.writer.now, by=held.writer.by, bystanders=bystanders)
+    appointments.announce_date_changes(notices, now=held.writer.now, by=held.writer.by, bystanders=bystanders)
 
 
 def word_vacancy(title: str) -> str:
@@ -108,8 +110,8 @@ def word_vacancy(title: str) -> str:
 def announce_leader(held: ActivityTransaction, former_title: str) -> None:
     """Tell those on the list that it has another leader, whose name is not public, in place of earlier such news."""
     activity, now = held.activity, held.writer.now
-    about = watching.reference(name_leader_vacancy(activity))
-    personal.withdraw([about], now=now)
+    about = watching.format_setback_reference(name_leader_vacancy(activity))
+    personal.withdraw_pending_notes([about], now=now)
     if activity.leader is None or not held.list_upcoming_occasions().exists():
         return
     listed = activity.sign_ups.filter(Q(occasion=None) | Q(occasion__ends_at__gt=now), state__in=ACTIVE)
@@ -121,8 +123,10 @@ def announce_leader(held: ActivityTransaction, former_title: str) -> None:
 
 def drop_unconcerned(held: ActivityTransaction, people: Collection[Person | None]) -> None:
     """Drop the unsent date notifications of people who no longer take part in the activity."""
-    if not appointments.list_waiting([held.activity.number]).exists():
+    if not appointments.list_pending_date_messages([held.activity.number]).exists():
         return
     everybody, helpers = find_concerned(held.activity, held.writer.now)
     left = set(people).difference(everybody, *helpers.values())
-    appointments.drop([held.activity.number], people=[one for one in left if one], now=held.writer.now)
+    appointments.cancel_pending_date_messages(
+        [held.activity.number], people=[one for one in left if one], now=held.writer.now
+    )

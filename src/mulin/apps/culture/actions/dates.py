@@ -20,16 +20,16 @@ from mulin.apps.culture.actions.holding import CANCELLED, PLANNED, ActivityTrans
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.queries.activities import family
 from mulin.core.gate import Viewer
-from mulin.core.language import short_day
-from mulin.core.meetings.actions.calling import line
+from mulin.core.language import format_short_date
+from mulin.core.meetings.actions.calling import clean_required_line
 from mulin.core.notifications import personal
 from mulin.core.people import availability
 from mulin.core.places import bookings
 from mulin.core.places.models import Facility
-from mulin.core.places.normal import tidy
-from mulin.core.records.days import end_of, local_day, midnight
-from mulin.core.records.writing import stamp
-from mulin.core.refusals import Refusal, need
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.records.days import end_of_day, start_of_day, to_local_date
+from mulin.core.records.writing import format_chain_timestamp
+from mulin.core.refusals import Refusal, require
 
 MOST, MOST_HELPERS = 400, 200
 AHEAD = timedelta(days=550)
@@ -48,25 +48,30 @@ class When:
 
 def facts(row: Occasion) -> list[Any]:
     """Return an occasion's number, start, end and room for a register entry."""
-    return [row.order, stamp(row.starts_at), stamp(row.ends_at), str(row.room.uuid) if row.room else ""]
+    return [
+        row.order,
+        format_chain_timestamp(row.starts_at),
+        format_chain_timestamp(row.ends_at),
+        str(row.room.uuid) if row.room else "",
+    ]
 
 
 def _check(activity: Activity, one: When, now: datetime) -> None:
-    day, room = local_day(one.starts), one.room
-    need(one.starts < one.ends, _("结束比开始还早，请核对时间。"))
-    need(one.ends <= end_of(day), _("一场要在当天结束。跨天的，请分成几场。"))
-    need(day >= local_day(now), _("%(day)s已经过去了，请核对日期。") % {"day": short_day(day)})
-    need(one.starts <= now + AHEAD, _("最远只能排到一年半以后，请核对年份。"))
-    need(room or tidy(one.spot), _("请选一个场地，或者写在哪里。"))
-    need(0 <= one.helpers <= MOST_HELPERS, _("一场最多请 %(n)s 位帮手。") % {"n": MOST_HELPERS})
+    day, room = to_local_date(one.starts), one.room
+    require(one.starts < one.ends, _("结束比开始还早，请核对时间。"))
+    require(one.ends <= end_of_day(day), _("一场要在当天结束。跨天的，请分成几场。"))
+    require(day >= to_local_date(now), _("%(day)s已经过去了，请核对日期。") % {"day": format_short_date(day)})
+    require(one.starts <= now + AHEAD, _("最远只能排到一年半以后，请核对年份。"))
+    require(room or collapse_whitespace(one.spot), _("请选一个场地，或者写在哪里。"))
+    require(0 <= one.helpers <= MOST_HELPERS, _("一场最多请 %(n)s 位帮手。") % {"n": MOST_HELPERS})
     if room:
         there = room.starts_on <= day and (room.ends_on is None or day <= room.ends_on)
-        need(there, _("%(room)s那一天不能用，请换个地方。") % {"room": room.title})
+        require(there, _("%(room)s那一天不能用，请换个地方。") % {"room": room.title})
         if room.capacity and activity.places and activity.places > room.capacity:
             said = {"room": room.title, "seats": room.capacity, "n": activity.places}
             raise Refusal(_("%(room)s只坐得下 %(seats)s 位，名额却有 %(n)s 个。") % said)
     if activity.closes_at and activity.stage in (Activity.Stage.OPEN, Activity.Stage.CLOSED):
-        need(day > local_day(activity.closes_at), _("报名最晚要在头一次的前一天截止：签是截止那天夜里抽的。"))
+        require(day > to_local_date(activity.closes_at), _("报名最晚要在头一次的前一天截止：签是截止那天夜里抽的。"))
 
 
 def _need_room(activity: Activity, when: Sequence[When], others: Sequence[Occasion]) -> None:
@@ -77,10 +82,12 @@ def _need_room(activity: Activity, when: Sequence[When], others: Sequence[Occasi
     own = [When(row.starts_at, row.ends_at, row.room, row.spot) for row in others if not row.cancelled]
     days: dict[tuple[object, ...], list[When]] = {}
     for one in (*own, *when):
-        days.setdefault((local_day(one.starts), one.room and one.room.pk, tidy(one.spot)), []).append(one)
+        days.setdefault(
+            (to_local_date(one.starts), one.room and one.room.pk, collapse_whitespace(one.spot)), []
+        ).append(one)
     for first, second in (pair for same in days.values() for pair in combinations(same, 2)):
         if first.starts < second.ends and second.starts < first.ends:
-            raise Refusal(_("%(day)s这个时候已经排了一场。") % {"day": short_day(local_day(first.starts))})
+            raise Refusal(_("%(day)s这个时候已经排了一场。") % {"day": format_short_date(to_local_date(first.starts))})
     if activity.traits.takes_room:
         whole = (activity.parent or activity).number
         if activity.parent_id:  # while its whole has the room, nobody else can
@@ -88,16 +95,16 @@ def _need_room(activity: Activity, when: Sequence[When], others: Sequence[Occasi
             for room, starts, ends in had.values_list("room", "starts_at", "ends_at"):
                 when = [o for o in when if not (o.room and o.room.pk == room and starts <= o.starts <= o.ends <= ends)]
         # spots of one room at one time are one booking, but `bookings` compares what is wanted with itself
-        for spot in {tidy(one.spot) for one in when}:
-            there = [one for one in when if tidy(one.spot) == spot]
+        for spot in {collapse_whitespace(one.spot) for one in when}:
+            there = [one for one in when if collapse_whitespace(one.spot) == spot]
             wanted = [bookings.Booking(one.room.pk, one.starts, one.ends) for one in there if one.room]
-            bookings.need_free(wanted, instead_of=whole, seats=activity.places or 0)
+            bookings.require_rooms_free(wanted, instead_of=whole, seats=activity.places or 0)
 
 
 def put_down(held: ActivityTransaction, when: Sequence[When], *, first: int) -> list[list[Any]]:
     """Validate and create occasions; return their data for the register entry."""
     activity, now = held.activity, held.writer.now
-    need(first + len(when) - 1 <= MOST, _("一个活动最多排 %(n)s 场，请另开一期。") % {"n": MOST})
+    require(first + len(when) - 1 <= MOST, _("一个活动最多排 %(n)s 场，请另开一期。") % {"n": MOST})
     for one in when:
         _check(activity, one, now)
     _need_room(activity, when, list(activity.occasions.select_related("room")) if first > 1 else [])
@@ -108,7 +115,7 @@ def put_down(held: ActivityTransaction, when: Sequence[When], *, first: int) -> 
             starts_at=one.starts,
             ends_at=one.ends,
             room=one.room,
-            spot=tidy(one.spot)[:60],
+            spot=collapse_whitespace(one.spot)[:60],
             helpers_wanted=one.helpers,
             changed_at=now,
         )
@@ -137,7 +144,7 @@ def add(*, number: str, when: Sequence[When], by: Viewer, now: datetime, key: st
     with activity_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        need(when, _("请写哪一天、几点到几点。"))
+        require(when, _("请写哪一天、几点到几点。"))
         closing.bring_forward(held, min(one.starts for one in when))
         last = held.activity.occasions.aggregate(last=Max("order"))["last"] or 0
         held.writer.add_entry(
@@ -151,7 +158,9 @@ def add(*, number: str, when: Sequence[When], by: Viewer, now: datetime, key: st
 def _release_helpers(held: ActivityTransaction, row: Occasion) -> list[SignUp]:
     """Remove and return the helpers who have another appointment at the occasion's new time."""
     helpers = list(row.helpers.filter(state=SignUp.State.IN, person__isnull=False).select_related("person"))
-    taken = availability.spans([one.person_id for one in helpers if one.person_id], row.starts_at, row.ends_at)
+    taken = availability.list_busy_periods(
+        [one.person_id for one in helpers if one.person_id], row.starts_at, row.ends_at
+    )
     busy = [
         one
         for one in helpers
@@ -165,26 +174,35 @@ def _release_helpers(held: ActivityTransaction, row: Occasion) -> list[SignUp]:
 def _move(held: ActivityTransaction, row: Occasion, to: When, why: str) -> None:
     activity, now, before = held.activity, held.writer.now, get_slot(row)
     was = row.starts_at
-    need(not row.came, _("这一场已经点过名，不能再改时间和地方。"))
+    require(not row.came, _("这一场已经点过名，不能再改时间和地方。"))
     closing.bring_forward(held, to.starts)
     _check(activity, to, now)
     _need_room(activity, [to], list(activity.occasions.exclude(pk=row.pk).select_related("room")))
-    same = (row.starts_at, row.ends_at, row.room, row.spot) == (to.starts, to.ends, to.room, tidy(to.spot))
+    same = (row.starts_at, row.ends_at, row.room, row.spot) == (
+        to.starts,
+        to.ends,
+        to.room,
+        collapse_whitespace(to.spot),
+    )
     there = row.helpers.filter(state=SignUp.State.IN).count()
-    need(to.helpers >= there, _("已经有 %(n)s 位答应来帮忙。要少请几位，请先跟本人说好、退掉。") % {"n": there})
+    require(to.helpers >= there, _("已经有 %(n)s 位答应来帮忙。要少请几位，请先跟本人说好、退掉。") % {"n": there})
     row.helpers_wanted = to.helpers
     if same and not row.cancelled:
         row.save(update_fields=["helpers_wanted"])
         return
-    row.starts_at, row.ends_at, row.room, row.spot = to.starts, to.ends, to.room, tidy(to.spot)[:60]
-    row.why, row.cancelled, row.changed_at = line(why, 120, _("请写一句为什么，大家会看到。")), False, now
+    row.starts_at, row.ends_at, row.room, row.spot = to.starts, to.ends, to.room, collapse_whitespace(to.spot)[:60]
+    row.why, row.cancelled, row.changed_at = (
+        clean_required_line(why, 120, _("请写一句为什么，大家会看到。")),
+        False,
+        now,
+    )
     row.rolled_at = None
     row.save()
     held.writer.add_entry(activity.thread, "occasion_moved", {"occasion": facts(row)})
     busy = _release_helpers(held, row)
     announce_dates(held, [(row, before)])
     text = f"原定{spoken(was)}的一场改在{spoken(row.starts_at)}。那时您另有安排，这一场就不请您帮忙了。"
-    held.notify_people((one.person, personal.reference("CC", row.uuid), text) for one in busy)
+    held.notify_people((one.person, personal.format_arrangement_reference("CC", row.uuid), text) for one in busy)
 
 
 def move(*, number: str, order: int, to: When, why: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -198,9 +216,9 @@ def move(*, number: str, order: int, to: When, why: str, by: Viewer, now: dateti
 def _cancel(held: ActivityTransaction, row: Occasion, why: str) -> None:
     now = held.writer.now
     if row.came:
-        said = {"title": held.activity.title, "day": short_day(local_day(row.starts_at)), "n": row.came}
+        said = {"title": held.activity.title, "day": format_short_date(to_local_date(row.starts_at)), "n": row.came}
         raise Refusal(_("“%(title)s”%(day)s点过名，记着 %(n)s 位到场，不能再算取消。点错了，请先改点名册。") % said)
-    row.cancelled, row.why, row.changed_at = True, line(why, 120, _("请写一句为什么，大家会看到。")), now
+    row.cancelled, row.why, row.changed_at = True, clean_required_line(why, 120, _("请写一句为什么，大家会看到。")), now
     row.rolled_at = None
     row.save()
     held.writer.add_entry(held.activity.thread, "occasion_cancelled", {"order": row.order})
@@ -223,7 +241,7 @@ def cancel(*, number: str, order: int, why: str, by: Viewer, now: datetime, key:
 
 
 def _on(day: date | None) -> Q:
-    return Q(starts_at__gte=midnight(day), starts_at__lt=end_of(day)) if day else Q()
+    return Q(starts_at__gte=start_of_day(day), starts_at__lt=end_of_day(day)) if day else Q()
 
 
 def change_day(
@@ -245,10 +263,10 @@ def change_day(
     with activity_transaction(number, by=by, now=now, key=key) as whole:
         if whole.is_replay:
             return
-        need(day or not (to or room), _("请选是哪一天的安排要改。"))
+        require(day or not (to or room), _("请选是哪一天的安排要改。"))
         rows = Occasion.objects.filter(family(whole.activity), _on(day), cancelled=False, came=0, ends_at__gt=now)
         numbers = list(dict.fromkeys(rows.order_by("activity").values_list("activity__thread__number", flat=True)))
-        need(numbers, _("这一天没有还能改的安排。"))
+        require(numbers, _("这一天没有还能改的安排。"))
         for one in numbers:
             with activity_transaction(one, by=by, now=now) as held:
                 own = list(rows.filter(activity=held.activity).select_related("room").order_by("starts_at"))

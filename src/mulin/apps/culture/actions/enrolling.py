@@ -15,21 +15,21 @@ from mulin.core.notifications import direct
 from mulin.core.notifications.models import Notification
 from mulin.core.people import guests
 from mulin.core.people import queries as people
-from mulin.core.people.guests import Guest
+from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person
-from mulin.core.places.normal import name_key
-from mulin.core.places.queries import community_path
-from mulin.core.records.used import used
+from mulin.core.places.normal import build_name_key
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.used import find_referenced_rows
 
-Who = Person | Guest | str  # a text is a name as a neighbour wrote it
+Who = Person | GuestDetails | str  # a text is a name as a neighbour wrote it
 
 
 def find_person(who: Who, place_path: str, now: datetime) -> Person:
     """Return a participant's person record, creating one for a new guest."""
     if isinstance(who, Person):
         return who
-    name, phone = (who.name, who.phone) if isinstance(who, Guest) else (who, "")
-    return guests.find_or_make_guest(name=name, phone=phone, place_path=place_path, now=now)
+    name, phone = (who.name, who.phone) if isinstance(who, GuestDetails) else (who, "")
+    return guests.get_or_create_guest(name=name, phone=phone, place_path=place_path, now=now)
 
 
 def find_companion(who: Who, first: Person, now: datetime) -> tuple[Person, str]:
@@ -40,10 +40,10 @@ def find_companion(who: Who, first: Person, now: datetime) -> tuple[Person, str]
     about who lives there.
     """
     if isinstance(who, str):
-        name, resident = guests.find_named_resident(who, community_path(first.place_path) or first.place_path)
+        name, resident = guests.find_named_resident(who, get_community_path(first.place_path) or first.place_path)
         if resident is not None:
             return resident, resident.name
-        who = Guest(name)
+        who = GuestDetails(name)
     person = find_person(who, first.place_path, now)
     return person, "" if isinstance(who, Person) else person.name
 
@@ -56,27 +56,29 @@ def claim_row(held: ActivityTransaction, person: Person, *, said: bool) -> str:
     """
     rows = held.activity.sign_ups.filter(Q(person=None) | Q(person__guest=True), occasion=None, state__in=ACTIVE)
     found = [
-        row for row in rows.filter(unchecked=False).select_related("person") if name_key(row.who) == person.name_key
+        row
+        for row in rows.filter(unchecked=False).select_related("person")
+        if build_name_key(row.who) == person.name_key
     ]
     if len(found) != 1 or held.activity.sign_ups.filter(person=person, occasion=None, state__in=ACTIVE).exists():
         return ""
     row, guest = found[0], found[0].person
-    namesakes = people.same_name(person.name, community_path(person.place_path))
+    namesakes = people.list_residents_by_name(person.name, get_community_path(person.place_path))
     if not said and (row.first or (guest and guest.phone) or namesakes.count() != 1):
         return ""
     SignUp.objects.filter(pk=row.pk).update(person=person)
     _move_presences(row, person)
     # A guest who has more than this row stays, and a worker is asked whether to merge her.
-    if guest is not None and not used([guest], but=("notifications.Notification",)):
+    if guest is not None and not find_referenced_rows([guest], but=("notifications.Notification",)):
         _readdress(guest, person, held.writer.now)
         guest.delete()
     return row.code
 
 
 def _readdress(guest: Person, person: Person, now: datetime) -> None:
-    draft = direct.to_person(person)
+    draft = direct.build_person_addressee(person)
     Notification.objects.filter(person=guest).update(person=person, number=draft.number, place_path=draft.place_path)
-    notifications.readdress(draft, now=now)
+    notifications.readdress_pending_notifications(draft, now=now)
 
 
 def _move_presences(row: SignUp, person: Person) -> None:

@@ -16,10 +16,10 @@ from mulin.core import news
 from mulin.core.gate import Viewer
 from mulin.core.notifications import personal
 from mulin.core.people.models import Person
-from mulin.core.records.days import ZONE, local_day
-from mulin.core.records.locking import locked_or_404
+from mulin.core.records.days import ZONE, to_local_date
+from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.transaction import ActionTransaction, action_transaction
-from mulin.core.records.writing import Writer
+from mulin.core.records.writing import RegisterWriter
 
 THREAD = "activity"
 PLANNED, CANCELLED, REPORTED = "planned", "cancelled", "reported"
@@ -34,7 +34,7 @@ class ActivityTransaction(ActionTransaction):
     @property
     def actor_is_organiser(self) -> bool:
         """Return whether the actor runs the activity."""
-        return policies.runs(self.writer.by, self.activity, local_day(self.writer.now))
+        return policies.runs(self.writer.by, self.activity, to_local_date(self.writer.now))
 
     def get_occasion(self, order: int) -> Occasion:
         """Return the activity's occasion with this number, or raise 404."""
@@ -50,12 +50,12 @@ class ActivityTransaction(ActionTransaction):
     def notify_people(self, notes: Iterable[tuple[Person | None, str, str]]) -> None:
         """Notify each person once per reference, through the channel that the person chose."""
         wanted = {
-            (person.pk, about): personal.Note(person, about, f"“{self.activity.title}”：{text}")
+            (person.pk, about): personal.PersonalNote(person, about, f"“{self.activity.title}”：{text}")
             for person, about, text in notes
             if person is not None
         }
         if wanted:
-            personal.tell(list(wanted.values()), now=self.writer.now, by=self.writer.by)
+            personal.queue_personal_notes(list(wanted.values()), now=self.writer.now, by=self.writer.by)
 
 
 @contextmanager
@@ -64,8 +64,8 @@ def activity_transaction(
 ) -> Iterator[ActivityTransaction]:
     """Lock an activity for somebody who runs it; without `check_permission` the caller checks who may act."""
 
-    def lock(writer: Writer) -> ActivityTransaction:
-        return ActivityTransaction(writer, locked_or_404(Activity, "thread", "leader", thread__number=number))
+    def lock(writer: RegisterWriter) -> ActivityTransaction:
+        return ActivityTransaction(writer, lock_row_or_404(Activity, "thread", "leader", thread__number=number))
 
     def authorize(held: ActivityTransaction) -> None:
         if not held.actor_is_organiser:
@@ -82,4 +82,4 @@ def name_leader_vacancy(activity: Activity) -> str:
 
 def spoken(at: datetime) -> str:
     """Format a date and time for reading out on the telephone."""
-    return news.moment(at.astimezone(ZONE))
+    return news.format_chinese_datetime(at.astimezone(ZONE))

@@ -21,18 +21,18 @@ from mulin.apps.culture.rules import captions
 from mulin.core import gate, jobs, storage
 from mulin.core.events import ConsentWithdrawn
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.people.actions.consents import give_consent
+from mulin.core.people.actions.consents import record_consent
 from mulin.core.people.models import Person, Purpose
-from mulin.core.people.queries import allows, is_child
+from mulin.core.people.queries import has_consented, needs_guardian_consent
 from mulin.core.places.models import Place
-from mulin.core.places.normal import tidy
-from mulin.core.places.permission import need_at
-from mulin.core.places.version import fingerprint
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.version import compute_row_fingerprint
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked_or_404
-from mulin.core.records.writing import Writer, writing
-from mulin.core.refusals import Changed, need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.locking import lock_row_or_404
+from mulin.core.records.writing import RegisterWriter, write_to_register
+from mulin.core.refusals import Changed, require
 
 THREAD, WRITE, PUBLISH, OFFER = "lesson", "press.write", "press.publish", "culture.films"
 State = Lesson.State
@@ -58,22 +58,22 @@ class Words:
 
 def take(number: str, by: Viewer, verb: str = WRITE) -> Lesson:
     """Lock and return a lesson, or raise 404 if the actor lacks the permission."""
-    row = locked_or_404(Lesson, "thread", "place", thread__number=number)
-    gate.need(by, verb, row)
+    row = lock_row_or_404(Lesson, "thread", "place", thread__number=number)
+    gate.require_permission(by, verb, row)
     return row
 
 
 def draft(number: str, by: Viewer) -> Lesson:
     """Lock a draft lesson and add the actor to its writers; the caller saves the row."""
     row = take(number, by)
-    need(row.state == State.DRAFT, _("这一课已经提交审核。要改，请先退回修改。"))
+    require(row.state == State.DRAFT, _("这一课已经提交审核。要改，请先退回修改。"))
     row.writers = " ".join(sorted({*row.writers.split(), by.ref}))
     return row
 
 
-def _move(writer: Writer, row: Lesson, verb: str, **facts: Any) -> None:
+def _move(writer: RegisterWriter, row: Lesson, verb: str, **facts: Any) -> None:
     before, after = STEPS[verb]
-    need(row.state in before, _("这一课现在不能这样做，可能别人刚处理过。请看一看它现在的样子。"))
+    require(row.state in before, _("这一课现在不能这样做，可能别人刚处理过。请看一看它现在的样子。"))
     row.state = after
     row.save()
     writer.add_entry(row.thread, verb, facts)
@@ -81,36 +81,40 @@ def _move(writer: Writer, row: Lesson, verb: str, **facts: Any) -> None:
 
 
 def _put(row: Lesson, words: Words) -> None:
-    row.title, row.teacher, row.course = tidy(words.title), tidy(words.teacher), words.course
+    row.title, row.teacher, row.course = (
+        collapse_whitespace(words.title),
+        collapse_whitespace(words.teacher),
+        words.course,
+    )
     row.text = "\n".join(words.text.strip().splitlines())
-    need(row.title, _("请写标题。"))
-    need(row.parts, _("正文还空着。"))
+    require(row.title, _("请写标题。"))
+    require(row.parts, _("正文还空着。"))
 
 
 def begin(*, words: Words, place: Place, by: Viewer, now: datetime, key: str = "") -> Lesson:
     """Create a lesson as a draft that is not yet public."""
-    need_at(by, WRITE, place.path)
+    require_permission_at(by, WRITE, place.path)
     row = Lesson(place=place, writers=by.ref)
     _put(row, words)
-    with writing(by=by, now=now) as writer:
-        if (earlier := idempotency.claim(key, now=now)) is not None:
+    with write_to_register(by=by, now=now) as writer:
+        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Lesson.objects.select_related("thread").get(thread__number=earlier)
         row.thread = writer.open_thread(
-            kind=THREAD, place_code=place.code, place_path=place.path, state=State.DRAFT, year=local_day(now).year
+            kind=THREAD, place_code=place.code, place_path=place.path, state=State.DRAFT, year=to_local_date(now).year
         )
         _move(writer, row, "lesson_begun")
-        idempotency.settle(key, row.number)
+        idempotency.store_form_token_result(key, row.number)
     return row
 
 
 def version(row: Lesson) -> str:
     """Return a fingerprint of a lesson's editable fields, to detect concurrent edits."""
-    return fingerprint(row, "title", "teacher", "text", "course_id")
+    return compute_row_fingerprint(row, "title", "teacher", "text", "course_id")
 
 
 def save(*, number: str, words: Words, by: Viewer, now: datetime, based_on: str = "") -> None:
     """Update a draft lesson; refuse if somebody else has changed it meanwhile."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         row = draft(number, by)
         if based_on and based_on != version(row):
             raise Changed(_("您打开以后，有人改过这篇文章。您写的还在，请对照新的内容再保存一次。"))
@@ -152,18 +156,18 @@ def mute(*, number: str, by: Viewer) -> None:
 
 def send(*, number: str, by: Viewer, now: datetime, shown: Sequence[Person] = ()) -> None:
     """Submit a lesson for review, naming the consenting residents who are recognisable in its recording."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         row = take(number, by)
         waits = Upload.objects.filter(lesson=row).exists()
-        need(not waits, _("录像或录音还没有传完、转好。请等一等，或者把它去掉。"))
+        require(not waits, _("录像或录音还没有传完、转好。请等一等，或者把它去掉。"))
         for person in shown:
             # A child under 14 cannot consent: the guardian's consent must already be on record.
-            if is_child(person, now=now):
+            if needs_guardian_consent(person, now=now):
                 why = _("%(name)s未满十四周岁。请先在孩子的资料里记下监护人同意用照片。") % {"name": person.name}
-                need(allows(person, Purpose.PHOTO, subject=number, now=now), why)
+                require(has_consented(person, Purpose.PHOTO, subject=number, now=now), why)
             else:
                 wording = _("可以在空中课堂里放有我的录像和录音。")
-                give_consent(person=person, purpose=Purpose.PHOTO, subject=number, wording=wording, by=by, now=now)
+                record_consent(person=person, purpose=Purpose.PHOTO, subject=number, wording=wording, by=by, now=now)
         row.shown.add(*shown)
         row.note = row.problem = ""
         _move(writer, row, "lesson_sent")
@@ -171,30 +175,30 @@ def send(*, number: str, by: Viewer, now: datetime, shown: Sequence[Person] = ()
 
 def publish(*, number: str, by: Viewer, now: datetime) -> None:
     """Publish a reviewed lesson and queue the job that copies its recordings to the proxy."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         row = take(number, by, PUBLISH)
-        need(by.ref not in row.writers.split(), _("这一课您写过，要请别人看过才能发布。"))
+        require(by.ref not in row.writers.split(), _("这一课您写过，要请别人看过才能发布。"))
         row.published_at = row.published_at or now
         _move(writer, row, "lesson_published", content=row.digest)
         if films.public() and (row.film or row.sound):
-            jobs.ask(OFFER, by=by, now=now)
+            jobs.enqueue_job(OFFER, by=by, now=now)
 
 
 def give_back(*, number: str, note: str, by: Viewer, now: datetime) -> None:
     """Return a lesson under review, or a published one, to draft with a note."""
-    need(note.strip(), _("请写明要改什么。"))
-    with writing(by=by, now=now) as writer:
+    require(note.strip(), _("请写明要改什么。"))
+    with write_to_register(by=by, now=now) as writer:
         row = take(number, by)
         if row.state == State.PUBLISHED:
             row.writers = by.ref  # it stays on her Today, and those who wrote it long ago may review it
-        row.note = tidy(note)
+        row.note = collapse_whitespace(note)
         _move(writer, row, "lesson_returned")
         transaction.on_commit(withdraw_unpublished, robust=True)
 
 
 def drop(*, number: str, by: Viewer, now: datetime) -> None:
     """Discard a draft lesson and its recordings."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         row = take(number, by)
         _mute(row)
         _move(writer, row, "lesson_dropped")
@@ -204,7 +208,7 @@ def take_back(rows: QuerySet[Lesson], *, now: datetime) -> int:
     """Remove the recordings of lessons after a person in them withdrew consent; the texts stay."""
     numbers = list(rows.order_by("pk").values_list("thread__number", flat=True))
     for number in numbers:
-        with writing(by=SYSTEM, now=now) as writer:
+        with write_to_register(by=SYSTEM, now=now) as writer:
             row = take(number, SYSTEM)
             _mute(row)
             row.save()
@@ -235,4 +239,4 @@ def remove_unused(*names: str) -> None:
     """Delete the named recordings unless a lesson still uses them; the sweep deletes any that fail here."""
     withdraw_unpublished()
     for name in set(names) - recordings(published=False) - {""}:
-        storage.delete(films.get_name(name))
+        storage.delete_file(films.get_name(name))

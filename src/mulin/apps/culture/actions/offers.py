@@ -16,22 +16,22 @@ from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.queries import lists
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications import deadlines, kinds, personal
-from mulin.core.notifications.kinds import Wording
+from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.models import Notification
-from mulin.core.notifications.short_forms import Form, Short, brief_time
+from mulin.core.notifications.short_forms import ShortMessage, TemplateKind, format_brief_time
 from mulin.core.places.open_days import OpenDays
-from mulin.core.records.days import end_of, local_day, midnight
+from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 
 State = SignUp.State
 KIND = "culture.offer"
-TO_ANSWER = deadlines.Allowance(days=1, working_days=1, hourly=True)
+TO_ANSWER = deadlines.TimeAllowance(days=1, working_days=1, hourly=True)
 NOON, BEFORE_START = timedelta(hours=12), timedelta(hours=3)
 TO_GIVE = timedelta(hours=2)  # a worker who has just kept a place has somebody in mind
 
 
 def about(row: SignUp) -> str:
     """Return the reference under which notifications about a sign-up are stored."""
-    return personal.reference("BM", row.uuid)
+    return personal.format_arrangement_reference("BM", row.uuid)
 
 
 def find_last_start(activity: Activity) -> datetime | None:
@@ -44,10 +44,12 @@ def _set(rows: Sequence[SignUp], **values: object) -> None:
     SignUp.objects.filter(pk__in=[row.pk for row in rows]).update(**values)
 
 
-def _word(activity: Activity, until: datetime) -> Wording:
+def _word(activity: Activity, until: datetime) -> MessageWording:
     text = f"空出了名额，轮到您了。要来的话，请在{spoken(until)}以前回个话，打电话或者到窗口都行。"
-    short = Short(f"轮到您了，{brief_time(until)}前回话", Form.ANSWER, activity.title, "有名额了", until)
-    return Wording(f"“{activity.title}”：{text}", short)
+    short = ShortMessage(
+        f"轮到您了，{format_brief_time(until)}前回话", TemplateKind.ANSWER, activity.title, "有名额了", until
+    )
+    return MessageWording(f"“{activity.title}”：{text}", short)
 
 
 def _find_head(party: Sequence[SignUp]) -> SignUp | None:
@@ -56,13 +58,13 @@ def _find_head(party: Sequence[SignUp]) -> SignUp | None:
 
 def _announce(held: ActivityTransaction, rows: Sequence[SignUp], until: datetime) -> None:
     wording, link = _word(held.activity, until), reverse("culture:activity", args=[held.activity.number])
-    personal.withdraw([about(row) for row in rows], now=held.writer.now)
+    personal.withdraw_pending_notes([about(row) for row in rows], now=held.writer.now)
     notes = [
-        personal.Note(row.person, about(row), wording.text, kind=KIND, short=wording.short, link=link)
+        personal.PersonalNote(row.person, about(row), wording.text, kind=KIND, short=wording.short, link=link)
         for row in rows
         if row.person
     ]
-    personal.tell(notes, now=held.writer.now)
+    personal.queue_personal_notes(notes, now=held.writer.now)
 
 
 def _list_open_offers() -> list[SignUp]:
@@ -72,13 +74,13 @@ def _list_open_offers() -> list[SignUp]:
     return list(rows.select_related("activity").order_by("pk"))
 
 
-def _reword(messages: Sequence[Notification], now: datetime) -> dict[int, Wording | None]:
+def _reword(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
     offers, open_days = {about(row): row for row in _list_open_offers()}, OpenDays()
-    worded: dict[int, Wording | None] = dict.fromkeys(message.pk for message in messages)
+    worded: dict[int, MessageWording | None] = dict.fromkeys(message.pk for message in messages)
     for message in messages:
         if (row := offers.get(message.about)) and (latest := vars(row)["last_start"]):
-            rung = deadlines.is_rung(message)
-            until = deadlines.compute_deadline(TO_ANSWER, now, rung=rung, latest=latest, open_days=open_days)
+            rung = deadlines.is_delivered_by_worker(message)
+            until = deadlines.compute_response_deadline(TO_ANSWER, now, rung=rung, latest=latest, open_days=open_days)
             if row.offer_until and not row.untold:
                 until = min(row.offer_until, latest)
             worded[message.pk] = _word(row.activity, until) if until > now else None
@@ -90,7 +92,9 @@ def _start_clock(message: Notification, now: datetime) -> None:
         head = _find_head(party)
         if head and head.untold and about(head) == message.about:
             latest = vars(head)["last_start"]
-            until = deadlines.compute_deadline(TO_ANSWER, now, rung=deadlines.is_rung(message), latest=latest)
+            until = deadlines.compute_response_deadline(
+                TO_ANSWER, now, rung=deadlines.is_delivered_by_worker(message), latest=latest
+            )
             _set(party, untold=False, offer_until=until)
             Activity.objects.filter(pk=head.activity_id).update(look_at=now)
 
@@ -100,9 +104,11 @@ def record_told(*, number: str, code: str, by: Viewer, now: datetime, key: str =
     with activity_transaction(number, by=by, now=now, key=key) as held:
         party = list(held.activity.sign_ups.filter(code=code, state=State.OFFERED, untold=True))
         if party:
-            until = deadlines.compute_deadline(TO_ANSWER, now, rung=True, latest=find_last_start(held.activity))
+            until = deadlines.compute_response_deadline(
+                TO_ANSWER, now, rung=True, latest=find_last_start(held.activity)
+            )
             _set(party, untold=False, offer_until=until)
-            personal.said([about(row) for row in party], by=by, now=now)
+            personal.mark_told_by_worker([about(row) for row in party], by=by, now=now)
             Activity.objects.filter(pk=held.activity.pk).update(look_at=now)
 
 
@@ -117,7 +123,7 @@ def take_back_all(held: ActivityTransaction) -> None:
 def _take_back(rows: Sequence[SignUp], now: datetime) -> None:
     if rows:
         _set(rows, state=State.WAITING, untold=False)
-        personal.withdraw([about(row) for row in rows], now=now)
+        personal.withdraw_pending_notes([about(row) for row in rows], now=now)
 
 
 def _review(held: ActivityTransaction, party: list[SignUp], latest: datetime, if_told_now: datetime) -> None:
@@ -128,13 +134,13 @@ def _review(held: ActivityTransaction, party: list[SignUp], latest: datetime, if
             _take_back(party, now)
             return
         _set(party, offer_until=if_told_now)
-        if head and (about(head), head.person_id) not in deadlines.list_unheard(KIND):
+        if head and (about(head), head.person_id) not in deadlines.list_undelivered_recipients(KIND):
             _announce(held, [head], if_told_now)
     elif latest <= now < until:  # the last dates were cancelled, and may be put back
         _take_back(party, now)
     elif until <= now:
         _set(party, state=State.LAPSED)
-        personal.withdraw([about(row) for row in party], now=now)
+        personal.withdraw_pending_notes([about(row) for row in party], now=now)
         if latest > now:
             held.notify_people((row.person, about(row), "没有等到您回话，名额给了下一位。") for row in party)
     elif latest < until:
@@ -146,9 +152,9 @@ def _compute_release(held: ActivityTransaction) -> datetime:
     """Return when unused reserved places go to the waiting list: noon on the working day before the start."""
     activity = held.activity
     first: datetime = activity.occasions.filter(cancelled=False).aggregate(at=Min("starts_at"))["at"]
-    noon = midnight(OpenDays().calendar.subtract_working_days(local_day(first), 1)) + NOON
+    noon = start_of_day(OpenDays().calendar.subtract_working_days(to_local_date(first), 1)) + NOON
     if activity.closed_on:
-        noon = max(noon, end_of(activity.closed_on) + NOON)
+        noon = max(noon, end_of_day(activity.closed_on) + NOON)
     changes = (line for line in held.writer.list_thread_entries(activity.thread) if line.verb == "places_changed")
     return max([min(noon, first - BEFORE_START), *(line.at + TO_GIVE for line in changes if line.actor != SYSTEM.ref)])
 
@@ -190,15 +196,15 @@ def pass_on(held: ActivityTransaction) -> datetime | None:
     if latest is None:
         take_back_all(held)
         return None
-    if_told_now = deadlines.compute_deadline(TO_ANSWER, now, rung=True, latest=latest)
+    if_told_now = deadlines.compute_response_deadline(TO_ANSWER, now, rung=True, latest=latest)
     for party in lists.parties(offered.select_related("person").order_by("pk")):
         _review(held, party, latest, if_told_now)
     release = _offer_free_places(held, if_told_now) if latest > now else None
-    tonight = end_of(local_day(now))
+    tonight = end_of_day(to_local_date(now))
     ends = (min(until, tonight) if untold else until for until, untold in offered.values_list("offer_until", "untold"))  # type: ignore[type-var]
     return min(filter(None, (release, *ends)), default=None)
 
 
 def register() -> None:
     """Register the offer notification, which is reworded on delivery and starts the time to answer."""
-    kinds.register(kinds.Kind(KIND, reword=_reword, on_told=_start_clock))
+    kinds.register(kinds.NotificationKind(KIND, reword=_reword, on_told=_start_clock))

@@ -12,8 +12,8 @@ from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.policies import VERB
 from mulin.apps.culture.queries import lists
 from mulin.core.gate import Viewer
-from mulin.core.records.days import local_day, midnight
-from mulin.core.refusals import need
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.refusals import require
 from mulin.engines import sample
 
 
@@ -25,11 +25,11 @@ def types_paper(activity: Activity, viewer: Viewer) -> bool:
 def compute_signed_at(held: ActivityTransaction, occasion: Occasion, day: date) -> datetime:
     """Validate the day of a paper sign-up for a shift, and return the time from which the sign-up counts."""
     announced = held.activity.thread.opened_at
-    need(types_paper(held.activity, held.writer.by), _("纸上的报名要请社区工作人员补录。"))
-    need(announced < occasion.starts_at, _("这一场开始以后才发布，没有事先的报名。"))
-    last = local_day(min(occasion.starts_at, held.writer.now))
-    need(local_day(announced) <= day <= last, _("报名的日子要在活动发布以后、这一场开始以前，也不能在将来。"))
-    return max(midnight(day), announced)
+    require(types_paper(held.activity, held.writer.by), _("纸上的报名要请社区工作人员补录。"))
+    require(announced < occasion.starts_at, _("这一场开始以后才发布，没有事先的报名。"))
+    last = to_local_date(min(occasion.starts_at, held.writer.now))
+    require(to_local_date(announced) <= day <= last, _("报名的日子要在活动发布以后、这一场开始以前，也不能在将来。"))
+    return max(start_of_day(day), announced)
 
 
 def takes_paper(activity: Activity, viewer: Viewer, now: datetime) -> bool:
@@ -37,7 +37,7 @@ def takes_paper(activity: Activity, viewer: Viewer, now: datetime) -> bool:
 
     They do until the end of the closing day, whose daily code decides the draw.
     """
-    closed_today = activity.stage == Activity.Stage.CLOSED and activity.closed_on == local_day(now)
+    closed_today = activity.stage == Activity.Stage.CLOSED and activity.closed_on == to_local_date(now)
     return closed_today and types_paper(activity, viewer)
 
 

@@ -14,24 +14,26 @@ from mulin.apps.culture.actions.holding import ActivityTransaction, spoken
 from mulin.apps.culture.actions.offers import about
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.core.notifications import kinds, personal
-from mulin.core.notifications.kinds import Wording
+from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.models import Notification
-from mulin.core.notifications.short_forms import Form, Short, brief_time
+from mulin.core.notifications.short_forms import ShortMessage, TemplateKind, format_brief_time
 
 KIND = "culture.placed"
 
 
-def _word(activity: Activity, row: SignUp, first: Occasion | None) -> Wording:
+def _word(activity: Activity, row: SignUp, first: Occasion | None) -> MessageWording:
     drawn = activity.stage == Activity.Stage.DRAWN
     news = f"报名号{row.code}抽中了。" if drawn else "报名的都有名额，不用抽签。"
     if first is None:
-        return Wording(
-            f"“{activity.title}”：{news}眼下没有要办的场次。", Short("有名额，眼下不办", title=activity.title)
+        return MessageWording(
+            f"“{activity.title}”：{news}眼下没有要办的场次。", ShortMessage("有名额，眼下不办", title=activity.title)
         )
     place = f"{first.room.name if first.room else ''}{first.spot}"
     text = f"“{activity.title}”：{news}请{spoken(first.starts_at)}到{place}。{'来不了请说一声。' if drawn else ''}"
-    brief = f"有名额，{brief_time(first.starts_at)}到{place}"
-    return Wording(text, Short(brief, Form.DATE, activity.title, "有名额了", first.starts_at, place=place))
+    brief = f"有名额，{format_brief_time(first.starts_at)}到{place}"
+    return MessageWording(
+        text, ShortMessage(brief, TemplateKind.DATE, activity.title, "有名额了", first.starts_at, place=place)
+    )
 
 
 def tell_placed(held: ActivityTransaction, rows: Sequence[SignUp]) -> None:
@@ -41,17 +43,19 @@ def tell_placed(held: ActivityTransaction, rows: Sequence[SignUp]) -> None:
     for row in rows:
         if row.person and first:
             wording = _word(held.activity, row, first)
-            notes.append(personal.Note(row.person, about(row), wording.text, kind=KIND, short=wording.short, link=link))
-    personal.tell(notes, now=held.writer.now)
+            notes.append(
+                personal.PersonalNote(row.person, about(row), wording.text, kind=KIND, short=wording.short, link=link)
+            )
+    personal.queue_personal_notes(notes, now=held.writer.now)
 
 
-def _reword(messages: Sequence[Notification], now: datetime) -> dict[int, Wording | None]:
+def _reword(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
     placed = SignUp.objects.filter(person__in={one.person_id for one in messages}, state=SignUp.State.IN)
     rows = {about(row): row for row in placed.select_related("activity")}
     ahead = Occasion.objects.filter(activity__in={row.activity_id for row in rows.values()}, ends_at__gt=now)
     # The last one written wins: the nearest date that takes place, or else a cancelled one, which may be put back.
     dates = {one.activity_id: one for one in ahead.select_related("room").order_by("-cancelled", "-starts_at")}
-    worded: dict[int, Wording | None] = dict.fromkeys(one.pk for one in messages)
+    worded: dict[int, MessageWording | None] = dict.fromkeys(one.pk for one in messages)
     for message in messages:
         if (row := rows.get(message.about)) and (first := dates.get(row.activity_id)):
             worded[message.pk] = _word(row.activity, row, None if first.cancelled else first)
@@ -60,4 +64,4 @@ def _reword(messages: Sequence[Notification], now: datetime) -> dict[int, Wordin
 
 def register() -> None:
     """Register the notification of a place so that it is reworded on delivery."""
-    kinds.register(kinds.Kind(KIND, reword=_reword))
+    kinds.register(kinds.NotificationKind(KIND, reword=_reword))

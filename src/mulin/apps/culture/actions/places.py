@@ -15,11 +15,11 @@ from mulin.apps.culture.models import Activity, SignUp
 from mulin.apps.culture.queries import lists
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications import personal
-from mulin.core.notifications.short_forms import Short
-from mulin.core.records.days import end_of, local_day
+from mulin.core.notifications.short_forms import ShortMessage
+from mulin.core.records.days import end_of_day, to_local_date
 from mulin.core.records.models import Day
-from mulin.core.records.writing import writing
-from mulin.core.refusals import need
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import require
 from mulin.engines import sample
 
 Stage, State = Activity.Stage, SignUp.State
@@ -35,7 +35,7 @@ def _close(held: ActivityTransaction) -> None:
 
     The hash enters the register today, so today's code cannot be known before the list is fixed.
     """
-    activity, today = held.activity, local_day(held.writer.now)
+    activity, today = held.activity, to_local_date(held.writer.now)
     rows = list(activity.sign_ups.filter(state=State.ENTERED).select_related("person").order_by("pk"))
     losses = lists.losses(activity.sign_ups.filter(state=State.ENTERED).values("person"))
     by_slips: dict[int, list[SignUp]] = {}
@@ -73,13 +73,13 @@ def _draw(held: ActivityTransaction, day: Day) -> None:
     won = [row for row in there if turns[row.code][1]]
     tell_placed(held, won)
     lost = "这次没有抽中。有人退出会通知您；下次报名，您多一支签。"
-    short = Short("没有抽中，有人退出会通知您", title=activity.title)
+    short = ShortMessage("没有抽中，有人退出会通知您", title=activity.title)
     notes = [
-        personal.Note(row.person, about(row), f"“{activity.title}”：报名号{row.code}{lost}", short=short)
+        personal.PersonalNote(row.person, about(row), f"“{activity.title}”：报名号{row.code}{lost}", short=short)
         for row in there
         if row.person and not turns[row.code][1]
     ]
-    personal.tell(notes, now=held.writer.now)
+    personal.queue_personal_notes(notes, now=held.writer.now)
 
 
 def catch_up(held: ActivityTransaction) -> None:
@@ -87,7 +87,7 @@ def catch_up(held: ActivityTransaction) -> None:
     activity, now = held.activity, held.writer.now
     if activity.places is None:
         return
-    with writing(by=SYSTEM, now=now) as writer:
+    with write_to_register(by=SYSTEM, now=now) as writer:
         own, look_at = ActivityTransaction(writer, activity), None
         if activity.thread.state != CANCELLED:
             if activity.stage == Stage.OPEN and activity.closes_at and activity.closes_at <= now:
@@ -97,7 +97,7 @@ def catch_up(held: ActivityTransaction) -> None:
             if activity.stage == Stage.OPEN:
                 look_at = activity.closes_at
             elif activity.stage == Stage.CLOSED:
-                look_at = end_of(activity.closed_on or local_day(now))
+                look_at = end_of_day(activity.closed_on or to_local_date(now))
             else:
                 look_at = offers.pass_on(own)
         else:
@@ -120,15 +120,15 @@ def change(*, number: str, places: int, kept: int, by: Viewer, now: datetime, ke
             return
         activity = held.activity
         catch_up(held)
-        need(activity.places, _("这个活动不限名额。"))
-        need(0 <= kept < places, _("留出的名额要比总名额少。"))
+        require(activity.places, _("这个活动不限名额。"))
+        require(0 <= kept < places, _("留出的名额要比总名额少。"))
         used = activity.sign_ups.filter(kept=True, state=State.IN).count()
-        need(kept >= used, _("留出的名额已经给了 %(n)s 位，不能比这还少。") % {"n": used})
+        require(kept >= used, _("留出的名额已经给了 %(n)s 位，不能比这还少。") % {"n": used})
         seats = held.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
-        need(not seats or places <= seats, _("场地只坐得下 %(n)s 位。") % {"n": seats})
+        require(not seats or places <= seats, _("场地只坐得下 %(n)s 位。") % {"n": seats})
         if activity.stage != Stage.OPEN:
             before = (activity.places or 0) - activity.kept
-            need(places - kept >= before, _("报名已经截止，公开的 %(n)s 个名额只能加，不能减。") % {"n": before})
+            require(places - kept >= before, _("报名已经截止，公开的 %(n)s 个名额只能加，不能减。") % {"n": before})
         activity.places, activity.kept = places, kept
         activity.save(update_fields=["places", "kept"])
         held.writer.add_entry(activity.thread, "places_changed", {"places": places, "kept": kept})
@@ -139,8 +139,8 @@ def posted(*, number: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that the result of the draw has been posted on the notice board."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         activity = held.activity
-        need(activity.stage == Stage.DRAWN, _("还没有抽签。"))
+        require(activity.stage == Stage.DRAWN, _("还没有抽签。"))
         if activity.posted_on is None:
-            activity.posted_on = local_day(now)
+            activity.posted_on = to_local_date(now)
             activity.save(update_fields=["posted_on"])
             held.writer.add_entry(activity.thread, "draw_posted", {})

@@ -29,16 +29,16 @@ from mulin.apps.culture.rules import kinds, window
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups import queries as groups
 from mulin.core.groups.models import Group
-from mulin.core.meetings.actions.calling import line, paragraphs
-from mulin.core.people.guests import Guest
+from mulin.core.meetings.actions.calling import clean_long_text, clean_required_line
+from mulin.core.people.guests import GuestDetails
 from mulin.core.people.life_events import fill_vacancy
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.places.queries import community_path
+from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency, money
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import stamp, writing
-from mulin.core.refusals import need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import format_chain_timestamp, write_to_register
+from mulin.core.refusals import require
 
 __all__ = ["Seats", "When", "Words", "announce", "book", "counter", "describe", "report"]
 
@@ -58,9 +58,12 @@ class Words:
 
     def copy_to_activity(self, activity: Activity) -> None:
         """Validate the texts and set them on the activity, without saving."""
-        activity.title, activity.text = line(self.title, 60, _("请写活动的名字。")), paragraphs(self.text, LONGEST)
-        activity.needs, activity.rain_plan = paragraphs(self.needs, 200), paragraphs(self.rain_plan, 200)
-        activity.hope, activity.hoped = paragraphs(self.hope, 200), self.hoped
+        activity.title, activity.text = (
+            clean_required_line(self.title, 60, _("请写活动的名字。")),
+            clean_long_text(self.text, LONGEST),
+        )
+        activity.needs, activity.rain_plan = clean_long_text(self.needs, 200), clean_long_text(self.rain_plan, 200)
+        activity.hope, activity.hoped = clean_long_text(self.hope, 200), self.hoped
 
 
 @dataclass(frozen=True)
@@ -75,30 +78,30 @@ class Seats:
 
 def _open_window(activity: Activity, seats: Seats, when: Sequence[When], now: datetime) -> None:
     if not activity.traits.signs_up:
-        need(seats == Seats(), _("这一类活动不用报名，来就是了。名额和截止时间请空着，或者换一类。"))
+        require(seats == Seats(), _("这一类活动不用报名，来就是了。名额和截止时间请空着，或者换一类。"))
         return
     first = min(one.starts for one in when)
     closes_at = seats.closes_at or window.usual_end(first, now)
     room = min((one.room.capacity for one in when if one.room and one.room.capacity), default=None)
     places = seats.places or (room if closes_at else None)
     if places is None:
-        need(seats == Seats(), _("请写一共多少个名额。"))
+        require(seats == Seats(), _("请写一共多少个名额。"))
         return
-    need(0 <= seats.kept < places, _("留出的名额要比总名额少。"))
-    need(closes_at, _("限名额的活动要留出报名和抽签的时间，最晚在头一次的前一天截止。"))
+    require(0 <= seats.kept < places, _("留出的名额要比总名额少。"))
+    require(closes_at, _("限名额的活动要留出报名和抽签的时间，最晚在头一次的前一天截止。"))
     assert closes_at is not None  # noqa: S101 - just insisted on
-    need(closes_at >= now + timedelta(hours=1), _("报名截止的时间已经过了，或者不到一小时。请往后定。"))
+    require(closes_at >= now + timedelta(hours=1), _("报名截止的时间已经过了，或者不到一小时。请往后定。"))
     activity.places, activity.kept, activity.words = places, seats.kept, window.sentence(seats.words)
     activity.stage, activity.closes_at, activity.look_at = Activity.Stage.OPEN, closes_at, closes_at
 
 
 def _may_announce(by: Viewer, place: Place, group: Group | None, parent: Activity | None, now: datetime) -> bool:
     if parent:
-        return policies.runs(by, parent, local_day(now))
+        return policies.runs(by, parent, to_local_date(now))
     if by.ref == SYSTEM.ref or by.can(policies.VERB, place.path):
         return True
-    at_home = group is not None and community_path(group.place_path) == place.path
-    return at_home and group is not None and groups.runs(by, group, local_day(now))
+    at_home = group is not None and get_community_path(group.place_path) == place.path
+    return at_home and group is not None and groups.may_manage_group(by, group, to_local_date(now))
 
 
 def announce(
@@ -110,7 +113,7 @@ def announce(
     by: Viewer,
     now: datetime,
     group: Group | None = None,
-    leader: Person | Guest | None = None,
+    leader: Person | GuestDetails | None = None,
     parent: Activity | None = None,
     seats: Seats | None = None,
     key: str = "",
@@ -122,17 +125,17 @@ def announce(
     place = parent.place if parent else place
     if not _may_announce(by, place, group, parent, now):
         raise Http404
-    need(kind in kinds.KINDS, _("请选择活动类别。"))
-    need(when, _("请写哪一天、几点到几点。"))
-    need(group is None or group.ended_on is None, _("这个组织已经结束了，不能再办活动。"))
-    need(
+    require(kind in kinds.KINDS, _("请选择活动类别。"))
+    require(when, _("请写哪一天、几点到几点。"))
+    require(group is None or group.ended_on is None, _("这个组织已经结束了，不能再办活动。"))
+    require(
         parent is None or (parent.traits.whole and not kinds.KINDS[kind].whole),
         _("只有睦邻节和公益行动下面可以再分项目，而且只分一层。"),
     )
     activity = Activity(kind=kind, place=place, place_path=place.path, group=group, parent=parent)
     words.copy_to_activity(activity)
-    with writing(by=by, now=now) as writer:
-        if (earlier := idempotency.claim(key, now=now)) is not None:
+    with write_to_register(by=by, now=now) as writer:
+        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Activity.objects.select_related("thread").get(thread__number=earlier)
         _open_window(activity, seats or Seats(), when, now)
         activity.thread = writer.open_thread(
@@ -140,7 +143,7 @@ def announce(
             place_code=place.code,
             place_path=place.path,
             state=PLANNED,
-            year=local_day(now).year,
+            year=to_local_date(now).year,
             title=activity.title,
             public=True,
             holder=group.name if group else "",
@@ -153,17 +156,17 @@ def announce(
             "hoped": activity.hoped,
             "places": activity.places,
             "kept": activity.kept,
-            "closes": stamp(activity.closes_at) if activity.closes_at else "",
+            "closes": format_chain_timestamp(activity.closes_at) if activity.closes_at else "",
             "words": activity.words,
             "occasions": dates.put_down(ActivityTransaction(writer, activity), when, first=1),
         }
         writer.add_entry(activity.thread, "activity_announced", facts)
-        idempotency.settle(key, activity.number)
+        idempotency.store_form_token_result(key, activity.number)
     return activity
 
 
 def describe(
-    *, number: str, words: Words, leader: Person | Guest | None, by: Viewer, now: datetime, key: str = ""
+    *, number: str, words: Words, leader: Person | GuestDetails | None, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Update an activity's description and leader; its goals are fixed once attendance has been recorded."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
@@ -172,7 +175,7 @@ def describe(
         activity = held.activity
         if (activity.hope, activity.hoped) != (words.hope.strip(), words.hoped):
             counted = Occasion.objects.filter(family(activity), rolled_at__isnull=False)
-            need(not counted.exists(), _("已经点过名了，事先的打算不能再改。有话请写在“办得怎么样”里。"))
+            require(not counted.exists(), _("已经点过名了，事先的打算不能再改。有话请写在“办得怎么样”里。"))
         title, before = activity.title, activity.leader
         words.copy_to_activity(activity)
         activity.leader = find_person(leader, activity.place_path, now) if leader else None
@@ -192,23 +195,23 @@ def report(*, number: str, outcome: str, by: Viewer, now: datetime, key: str = "
             return
         activity = held.activity
         coming = Occasion.objects.filter(family(activity), cancelled=False, ends_at__gt=now)
-        need(not coming.exists(), _("还有没办完的场次，办完了再写。"))
-        activity.outcome = paragraphs(outcome, LONGEST)
-        need(activity.outcome, _("请写内容。"))
+        require(not coming.exists(), _("还有没办完的场次，办完了再写。"))
+        activity.outcome = clean_long_text(outcome, LONGEST)
+        require(activity.outcome, _("请写内容。"))
         activity.save(update_fields=["outcome"])
         held.writer.update_thread(activity.thread, state=CANCELLED if activity.thread.state == CANCELLED else REPORTED)
         held.writer.add_entry(activity.thread, "activity_reported", {})
 
 
-def book(*, number: str, sums: Sequence[money.Sum], by: Viewer, now: datetime, key: str = "") -> None:
+def book(*, number: str, sums: Sequence[money.MoneyLineInput], by: Viewer, now: datetime, key: str = "") -> None:
     """Record an activity's planned or actual income and spending."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            money.record(held.activity.thread, sums, by=by, now=now)
+            money.record_money_lines(held.activity.thread, sums, by=by, now=now)
 
 
 def counter(*, number: str, uuid: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Cancel a wrong line of an activity's money with a reversing line."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            money.counter(held.activity.thread, uuid, why=why, by=by, now=now)
+            money.reverse_money_line(held.activity.thread, uuid, why=why, by=by, now=now)

@@ -73,7 +73,9 @@ def _restore_shift(held: ActivityTransaction, row: SignUp) -> str:
         return _save(row, state=State.GONE)
     try:
         if row.person_id and not shift.cancelled and shift.ends_at > held.writer.now:
-            availability.need_free([availability.Span(row.person_id, shift.starts_at, shift.ends_at)])
+            availability.require_helpers_available(
+                [availability.BusyPeriod(row.person_id, shift.starts_at, shift.ends_at)]
+            )
     except Refusal:
         return _save(row, state=State.GONE)
     return _save(row, state=State.IN)
@@ -86,13 +88,13 @@ def _list_new_offers(activity: Activity, offered: Collection[int]) -> list[list[
 
 
 def _has_heard(party: list[SignUp], since: datetime) -> bool:
-    return hearing.heard([places.about(row) for row in party]).filter(at__gte=since).exists()
+    return hearing.list_delivered_notifications([places.about(row) for row in party]).filter(at__gte=since).exists()
 
 
 def _take_back(held: ActivityTransaction, party: list[SignUp], since: datetime) -> None:
     heard = _has_heard(party, since)
     SignUp.objects.filter(pk__in=[row.pk for row in party]).update(state=State.WAITING, untold=False)
-    personal.withdraw([places.about(row) for row in party], now=held.writer.now)
+    personal.withdraw_pending_notes([places.about(row) for row in party], now=held.writer.now)
     if heard:
         text = "对不起，先前说空出的名额是登记错了。您还在候补里，先后没有变。"
         held.notify_people((row.person, places.about(row), text) for row in party)

@@ -13,19 +13,19 @@ from mulin.apps.culture.actions.holding import ActivityTransaction, activity_tra
 from mulin.apps.culture.models import Occasion, Presence, SignUp
 from mulin.apps.culture.policies import VERB
 from mulin.apps.culture.queries import rolls
-from mulin.core.events import HelpConfirmed, HelpGiven, VisitDenied, publish
+from mulin.core.events import HelpConfirmed, HelpGiven, VisitDenied, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import proofs
-from mulin.core.people.guests import Guest
+from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person, Proof
-from mulin.core.places.actions import clean_name
-from mulin.core.places.normal import name_key
-from mulin.core.records.days import local_day
-from mulin.core.refusals import Changed, need
+from mulin.core.places.actions import clean_place_name
+from mulin.core.places.normal import build_name_key
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Changed, require
 
 SERVICE = "activity"  # the time bank's key for helping at one
 MOST_GUESTS = 50_000
-Came = Person | SignUp | Guest | str
+Came = Person | SignUp | GuestDetails | str
 
 
 def _known_as(by: Viewer) -> str:
@@ -60,7 +60,7 @@ def _hand_over(held: ActivityTransaction, occasion: Occasion, rows: Sequence[Pre
     )
     if given:
         Presence.objects.filter(pk__in=[row.pk for row in rows]).update(confirmer=confirmer)
-        publish(HelpConfirmed(given, held.writer.now))
+        publish_event(HelpConfirmed(given, held.writer.now))
 
 
 def _same(row: SignUp | Presence) -> int | str:
@@ -76,7 +76,7 @@ def _wanted(
     wanted = {}
     for who in came:
         if isinstance(who, str):
-            row = Presence(occasion_id=occasion.pk, name=clean_name(who, 120))
+            row = Presence(occasion_id=occasion.pk, name=clean_place_name(who, 120))
         elif isinstance(who, Person):
             row = Presence(occasion_id=occasion.pk, person=who)
         else:
@@ -116,13 +116,13 @@ def take(
         occasion, activity = held.get_occasion(order), held.activity
         if held.is_replay:
             return occasion
-        need(not occasion.cancelled, _("这一场取消了，不能点名，也不能记帮忙的时间。"))
-        need(occasion.starts_at <= now, _("这一场还没有开始，开始了再点名。"))
-        need(0 <= guests <= MOST_GUESTS, _("请核对没有留名字的人数。"))
+        require(not occasion.cancelled, _("这一场取消了，不能点名，也不能记帮忙的时间。"))
+        require(occasion.starts_at <= now, _("这一场还没有开始，开始了再点名。"))
+        require(0 <= guests <= MOST_GUESTS, _("请核对没有留名字的人数。"))
         if based_on is not None and based_on != rolls.version(occasion):
             raise Changed(_("您打开这一页以后，有人记过这张点名册。请重新打开，看过再改。"))
         expected = rolls.expected(occasion, names=False)
-        known = [find_person(who, activity.place_path, now) if isinstance(who, Guest) else who for who in came]
+        known = [find_person(who, activity.place_path, now) if isinstance(who, GuestDetails) else who for who in came]
         wanted = _wanted(occasion, known, expected)
         before = list(occasion.presences.select_related("sign_up")) if occasion.came else []
         there = {_same(row): row for row in before if row.person_id or row.name}  # the erased stay counted
@@ -130,7 +130,7 @@ def take(
         for row in gone:
             # This shift has already gone to the time bank, which must learn that it did not happen.
             if row.confirmer and row.sign_up:
-                publish(VisitDenied(str(row.sign_up.uuid), now))
+                publish_event(VisitDenied(str(row.sign_up.uuid), now))
         if gone:
             Presence.objects.filter(pk__in=[row.pk for row in gone]).delete()
         Presence.objects.bulk_create(row for name, row in wanted.items() if name not in there)
@@ -149,7 +149,12 @@ def take(
         vouched = signed and helpers and activity.traits.earns and occasion.ends_at <= now
         # A leader who records the list cannot also confirm it. Names are compared too, because staff logins are
         # seldom tied to a resident.
-        if vouched and leader and str(leader.uuid) != occasion.recorder and name_key(leader.name) != name_key(by.name):
+        if (
+            vouched
+            and leader
+            and str(leader.uuid) != occasion.recorder
+            and build_name_key(leader.name) != build_name_key(by.name)
+        ):
             waiting = list(rolls.unconfirmed(occasion)) if before else [row for row in wanted.values() if row.helped]
             _hand_over(held, occasion, [row for row in waiting if row.person not in (None, leader)], str(leader.uuid))
     return occasion
@@ -159,14 +164,14 @@ def confirm(*, number: str, order: int, by: Viewer, now: datetime, key: str = ""
     """Confirm an occasion's shifts; the actor must be neither the helper nor the recorder of attendance."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         occasion = held.get_occasion(order)
-        need(not occasion.cancelled, _("这一场取消了，不能点名，也不能记帮忙的时间。"))
+        require(not occasion.cancelled, _("这一场取消了，不能点名，也不能记帮忙的时间。"))
         waiting = list(rolls.unconfirmed(occasion))
         if held.is_replay or not waiting:
             return
-        need(occasion.ends_at <= now, _("还没有到结束的时间，帮完了再记。"))
+        require(occasion.ends_at <= now, _("还没有到结束的时间，帮完了再记。"))
         # staff logins are seldom tied to a resident, so a helper's namesake stands aside too
         others = [row for row in waiting if row.person and str(row.person.uuid) != by.person and row.who != by.name]
-        need(others and _known_as(by) != occasion.recorder, _("要由帮忙的人和记录的人以外的人来确认。"))
+        require(others and _known_as(by) != occasion.recorder, _("要由帮忙的人和记录的人以外的人来确认。"))
         _hand_over(held, occasion, others, _known_as(by))
 
 
@@ -181,21 +186,21 @@ def certify(*, number: str, by: Viewer, now: datetime, person: Person | None = N
             held.actor_is_organiser or (person and (str(person.uuid) == by.person or by.can(VERB, person.place_path)))
         ):
             raise Http404
-        need(activity.traits.learning, _("只有课程和讲座开学习证明。"))
+        require(activity.traits.learning, _("只有课程和讲座开学习证明。"))
         unfinished = activity.occasions.filter(cancelled=False, rolled_at=None)
-        need(not unfinished.exists(), _("还有课没上，或者点名册没录。都录好了再开证明。"))
+        require(not unfinished.exists(), _("还有课没上，或者点名册没录。都录好了再开证明。"))
         attended = rolls.attended(activity, person)
-        need(attended, _("点名册上没有到课的记录，开不了证明。"))
+        require(attended, _("点名册上没有到课的记录，开不了证明。"))
         known = {(row.person_id, row.times, row.minutes): row for row in Proof.objects.filter(thread=activity.thread)}
         made = [
             known.get((who, len(rows), sum(row.minutes for row in rows)))
             or Proof(
-                number=proofs.new_number(),
+                number=proofs.generate_certificate_number(),
                 person_id=who,
                 thread=activity.thread,
                 place_path=activity.place_path,
-                first_on=local_day(rows[0].starts_at),
-                last_on=local_day(rows[-1].starts_at),
+                first_on=to_local_date(rows[0].starts_at),
+                last_on=to_local_date(rows[-1].starts_at),
                 times=len(rows),
                 minutes=sum(row.minutes for row in rows),
                 issued_at=now,

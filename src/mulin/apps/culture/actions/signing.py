@@ -26,8 +26,8 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications import personal
 from mulin.core.people import availability
 from mulin.core.people.models import Person
-from mulin.core.places.normal import name_key
-from mulin.core.refusals import Refusal, need
+from mulin.core.places.normal import build_name_key
+from mulin.core.refusals import Refusal, require
 
 Stage, State = Activity.Stage, SignUp.State
 
@@ -85,7 +85,7 @@ class _List:
     def _record_member(self, person: int | None, name: str, *, resident: bool) -> None:
         self.size += 1
         self.people |= {person} if person else set()
-        self.names.setdefault(name_key(name), set()).add(resident)
+        self.names.setdefault(build_name_key(name), set()).add(resident)
 
     def has_unlinked_namesake(self, person: Person) -> bool:
         """Return whether a resident's name is on the list without being linked to a resident's record."""
@@ -99,8 +99,8 @@ class _List:
         code = pick_code(self.codes)
         self.codes.add(code)
         for index, row in enumerate(party):
-            said, alike = {"name": row.who}, self.names.get(name_key(row.who), set())
-            need(row.person_id not in self.people, _("%(name)s已经在名单上了，一个人只能报一次。") % said)
+            said, alike = {"name": row.who}, self.names.get(build_name_key(row.who), set())
+            require(row.person_id not in self.people, _("%(name)s已经在名单上了，一个人只能报一次。") % said)
             if not namesake and (False in alike or (alike and not row.is_resident)):
                 raise Refusal(_("名单上已经有一位%(name)s。要是同名的另一位，请到窗口说明。") % said)
             row.code, row.first = code, index == 0
@@ -119,12 +119,12 @@ def _state(held: ActivityTransaction, size: int, taken: int, *, kept: bool) -> s
     room = seats if activity.places is None else activity.kept if kept else activity.places - activity.kept
     if kept:
         left = activity.kept - activity.sign_ups.filter(kept=True, state=State.IN).count()
-        need(size <= left, _("留出的名额只剩 %(n)s 个。") % {"n": left})
+        require(size <= left, _("留出的名额只剩 %(n)s 个。") % {"n": left})
         return State.IN
-    need(not room or size <= room, _("你们一共 %(size)s 位，这里只有 %(n)s 个位子。") % (said | {"n": room}))
-    need(size <= LARGEST_PARTY, _("一起报名最多 %(n)s 位，请分开报。") % {"n": LARGEST_PARTY})
+    require(not room or size <= room, _("你们一共 %(size)s 位，这里只有 %(n)s 个位子。") % (said | {"n": room}))
+    require(size <= LARGEST_PARTY, _("一起报名最多 %(n)s 位，请分开报。") % {"n": LARGEST_PARTY})
     if activity.places is None:
-        need(not seats or taken + size <= seats, _("场地只坐得下 %(n)s 位，已经报满了。") % {"n": seats})
+        require(not seats or taken + size <= seats, _("场地只坐得下 %(n)s 位，已经报满了。") % {"n": seats})
         return State.IN
     if activity.stage == Stage.OPEN:
         return State.ENTERED
@@ -175,8 +175,8 @@ def sign_up_all(
             raise Http404
         if held.earlier_result is not None:
             return held.earlier_result.split()
-        need(held.activity.traits.signs_up, _("这个活动不用报名，来就是了。"))
-        need(held.list_upcoming_occasions().exists(), _("这个活动已经办完或者取消了。"))
+        require(held.activity.traits.signs_up, _("这个活动不用报名，来就是了。"))
+        require(held.list_upcoming_occasions().exists(), _("这个活动已经办完或者取消了。"))
         # A new sign-up's state depends on the stage, so close the list or draw first if that is due.
         places.catch_up(held)
         listed, codes, entered, named, claimed = _List(held), [], [], [], set()
@@ -192,7 +192,9 @@ def sign_up_all(
             rows += [_row(held, who, rows[0].person, state=state, kept=kept) for who in party[1:]]
             named += [row for row in rows[1:] if row.name and row.is_resident]
             codes.append(listed.add_party(rows, namesake=namesake))
-            need(not (kept and any(_is_near(row, by) for row in rows)), _("留出的名额不能给自己和家里人，请别人来办。"))
+            require(
+                not (kept and any(_is_near(row, by) for row in rows)), _("留出的名额不能给自己和家里人，请别人来办。")
+            )
             if state == State.ENTERED:
                 entered += rows
             else:  # takes a place from the next party
@@ -232,20 +234,24 @@ def help_at(
         if held.earlier_result is not None:
             return held.earlier_result.split()
         occasion = held.get_occasion(order)
-        need(not occasion.cancelled, _("这一场取消了。"))
-        need(signed_on or now < occasion.ends_at, _("这一场已经结束了。帮忙要事先报名才记时间。"))
+        require(not occasion.cancelled, _("这一场取消了。"))
+        require(signed_on or now < occasion.ends_at, _("这一场已经结束了。帮忙要事先报名才记时间。"))
         listed = _List(held, occasion.pk)
         gap = occasion.helpers_wanted - listed.size
         rows = [_row(held, who, state=State.IN, occasion=occasion) for who in people]
         if signed_on:
             signed_at = paper_sign_ups.compute_signed_at(held, occasion, signed_on)
             for row in rows:
-                need(not _is_near(row, by), _("自己和家里人的报名，要请同事来补录。"))
+                require(not _is_near(row, by), _("自己和家里人的报名，要请同事来补录。"))
                 row.signed_at = signed_at
         codes = [listed.add_party([row]) for row in rows]
-        need(len(rows) <= gap, _("这一场的帮手已经够了，谢谢您。请看看别的场次。"))
-        availability.need_free(
-            [availability.Span(row.person_id, occasion.starts_at, occasion.ends_at) for row in rows if row.person_id]
+        require(len(rows) <= gap, _("这一场的帮手已经够了，谢谢您。请看看别的场次。"))
+        availability.require_helpers_available(
+            [
+                availability.BusyPeriod(row.person_id, occasion.starts_at, occasion.ends_at)
+                for row in rows
+                if row.person_id
+            ]
         )
         SignUp.objects.bulk_create(rows)
         held.store_result(" ".join(codes[:20]))
@@ -269,18 +275,18 @@ def accept(*, number: str, code: str, by: Viewer, now: datetime, key: str = "") 
         if held.is_replay or (rows and rows[0].state == State.IN):
             return
         last_start = offers.find_last_start(held.activity)
-        need(last_start and now < last_start, _("活动已经开始、办完或者取消了，这个名额不能再要。"))
-        need(rows, _("回话的时间过了，或者已经退出。还想来，请重新报名。"))
-        need(rows[0].state == State.OFFERED, _("还没有轮到这个报名号。"))
+        require(last_start and now < last_start, _("活动已经开始、办完或者取消了，这个名额不能再要。"))
+        require(rows, _("回话的时间过了，或者已经退出。还想来，请重新报名。"))
+        require(rows[0].state == State.OFFERED, _("还没有轮到这个报名号。"))
         SignUp.objects.filter(pk__in=[row.pk for row in rows]).update(state=State.IN, lost=False, untold=False)
-        personal.withdraw([places.about(row) for row in rows], now=now)
+        personal.withdraw_pending_notes([places.about(row) for row in rows], now=now)
         places.catch_up(held)
 
 
 def _leave(held: ActivityTransaction, going: Sequence[SignUp]) -> None:
     activity, now, first = held.activity, held.writer.now, going[0]
     SignUp.objects.filter(pk__in=[row.pk for row in going]).update(state=State.GONE)
-    personal.withdraw([places.about(row) for row in going], now=now)
+    personal.withdraw_pending_notes([places.about(row) for row in going], now=now)
     drop_unconcerned(held, [row.person for row in going])
     if first.occasion:
         leader = activity.leader or (activity.parent.leader if activity.parent else None)
@@ -312,7 +318,7 @@ def give_back(*, number: str, code: str, by: Viewer, now: datetime, only: str = 
         over = (
             shift.ends_at <= now or rows[0].presences.exists() if shift else not held.list_upcoming_occasions().exists()
         )
-        need(not over, _("已经办过了，不用再退。"))
+        require(not over, _("已经办过了，不用再退。"))
         _leave(held, rows)
 
 

@@ -18,9 +18,9 @@ from mulin.apps.culture.models import Lesson, Upload
 from mulin.apps.culture.rules import recordings
 from mulin.core import jobs, servers, storage
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.jobs.work import ForAnotherServer, Work
-from mulin.core.records.locking import locked
-from mulin.core.refusals import need
+from mulin.core.jobs.work import ForAnotherServer, JobRun
+from mulin.core.records.locking import lock_row
+from mulin.core.refusals import require
 
 CONVERT = "culture.convert"
 GIGABYTES = 4
@@ -36,8 +36,8 @@ def receive(*, number: str, size: int, mark: str, offset: int, data: Iterable[by
     A chunk is added only if it begins where the file ends, so a repeated or empty chunk changes nothing.
     The first chunk of another file replaces the unfinished upload.
     """
-    need(size > 0, _("这个文件是空的。"))
-    need(size <= GIGABYTES * 2**30, _("文件太大了，最多 %(n)s GB。请分成几课。") % {"n": GIGABYTES})
+    require(size > 0, _("这个文件是空的。"))
+    require(size <= GIGABYTES * 2**30, _("文件太大了，最多 %(n)s GB。请分成几课。") % {"n": GIGABYTES})
     pieces = iter(data)
     first = next(pieces, b"")
     with transaction.atomic():
@@ -56,15 +56,15 @@ def receive(*, number: str, size: int, mark: str, offset: int, data: Iterable[by
         upload.save()
         lesson.save()
         if upload.whole:
-            jobs.ask(CONVERT, by=by, now=now, facts={"upload": str(upload.uuid), "step": 0})
+            jobs.enqueue_job(CONVERT, by=by, now=now, facts={"upload": str(upload.uuid), "step": 0})
     return have
 
 
 def _begin(lesson: Lesson, size: int, mark: str, head: bytes, now: datetime) -> Upload:
-    kind = recordings.container(head)
-    need(kind, _("这不是录像，也不是录音。请另选一个文件。"))
-    need(kind != recordings.OTHER or ffmpeg.installed(), Problem.FORMAT.label)
-    need(film_parts.count_free_bytes() > 3 * size + SPARE, _("磁盘上放不下这个文件。请告诉管系统的人。"))
+    kind = recordings.detect_container_format(head)
+    require(kind, _("这不是录像，也不是录音。请另选一个文件。"))
+    require(kind != recordings.OTHER or ffmpeg.is_ffmpeg_installed(), Problem.FORMAT.label)
+    require(film_parts.count_free_bytes() > 3 * size + SPARE, _("磁盘上放不下这个文件。请告诉管系统的人。"))
     lessons.forget_upload(lesson)
     lesson.problem = ""
     return Upload.objects.create(lesson=lesson, size=size, mark=mark, touched_at=now)
@@ -73,21 +73,25 @@ def _begin(lesson: Lesson, size: int, mark: str, head: bytes, now: datetime) -> 
 def _as_it_is(source: Path) -> dict[str, str]:
     """Store a playable upload without ffmpeg; return the lesson's new field values, or the problem found."""
     with source.open("r+b") as file:
-        kind = recordings.container(file.read(16))
+        kind = recordings.detect_container_format(file.read(16))
         if kind == recordings.MP3:
             return {"sound": films.keep(source, "mp3")}
-        found = recordings.tracks(file) if kind == recordings.MP4 else recordings.Tracks(frozenset(), frozenset())
+        found = (
+            recordings.read_mp4_codecs(file)
+            if kind == recordings.MP4
+            else recordings.Mp4Codecs(frozenset(), frozenset())
+        )
         if found.film & recordings.HEVC:
             return {"problem": Problem.HEVC}
         if not found.film & recordings.PLAYABLE or (found.sound and b"mp4a" not in found.sound):
             return {"problem": Problem.FORMAT}
-        recordings.blank_metadata(file)
+        recordings.blank_mp4_metadata(file)
     return {"film": films.keep(source, "mp4")}
 
 
 def _has_picture(path: Path) -> bool:
     with path.open("rb") as file:
-        return bool(recordings.tracks(file).film)
+        return bool(recordings.read_mp4_codecs(file).film)
 
 
 def _converted(upload: Upload, step: int) -> dict[str, str] | None:
@@ -116,7 +120,7 @@ def _converted(upload: Upload, step: int) -> dict[str, str] | None:
     return got or {"problem": Problem.BROKEN}
 
 
-def _convert(work: Work) -> None:
+def _convert(work: JobRun) -> None:
     """Run one conversion step as a job and queue the next.
 
     Each step is a job of its own so that scheduled work and messages can run in between.
@@ -128,24 +132,24 @@ def _convert(work: Work) -> None:
     with work.held():
         try:
             source = film_parts.fetch_source(upload.uuid, upload.size)
-            got = _converted(upload, step) if ffmpeg.installed() else _as_it_is(source)
+            got = _converted(upload, step) if ffmpeg.is_ffmpeg_installed() else _as_it_is(source)
         except (recordings.Broken, FileNotFoundError):
             got = {"problem": Problem.BROKEN}
     with work.step():
         # The lesson is locked only now, after the slow conversion, so the upload may be gone by this time.
-        lesson, now = locked(Lesson, pk=upload.lesson_id), work.now()
+        lesson, now = lock_row(Lesson, pk=upload.lesson_id), work.now()
         there = Upload.objects.filter(pk=upload.pk).update(done=upload.done, steps=upload.steps, touched_at=now)
         if lesson is None or not there:  # given up meanwhile; the sweep takes what is left
             return
         if got is None:
-            jobs.ask(CONVERT, by=SYSTEM, now=now, facts={**work.facts, "step": step + 1})
+            jobs.enqueue_job(CONVERT, by=SYSTEM, now=now, facts={**work.facts, "step": step + 1})
             return
         transaction.on_commit(partial(lessons.remove_unused, lesson.film, lesson.sound), robust=True)
         Lesson.objects.filter(pk=lesson.pk).update(**got)
         lessons.forget_upload(lesson)
 
 
-def _offer(work: Work) -> None:
+def _offer(work: JobRun) -> None:
     """Copy published recordings into the folder of this server's proxy.
 
     Each server fills its own folder. A job meant for another server is left to it for an hour and then
@@ -173,7 +177,7 @@ def sweep(*, now: datetime) -> None:
     if missing := [name for name in names if not films.address(name) and films.get_size(name)]:
         server = servers.get_server_id()
         key = f"{lessons.OFFER}:{now:%Y-%m-%dT%H}:{server}:{min(missing)[:16]}"
-        jobs.ask(lessons.OFFER, by=SYSTEM, now=now, key=key, facts={"server": server})
+        jobs.enqueue_job(lessons.OFFER, by=SYSTEM, now=now, key=key, facts={"server": server})
 
 
 def register() -> None:

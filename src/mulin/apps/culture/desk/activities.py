@@ -25,14 +25,15 @@ from mulin.apps.culture.rules import kinds
 from mulin.apps.culture.rules.money import KINDS as MONEY
 from mulin.core import gate
 from mulin.core.exports import NOBODY
-from mulin.core.groups.queries import run_by
-from mulin.core.notifications.setback_desk import watch_action
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import communities
+from mulin.core.groups.queries import list_groups_managed_by
+from mulin.core.notifications.setback_desk import add_dependency_check
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import list_communities
 from mulin.core.records import money
-from mulin.core.records.days import ZONE, local_day
+from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Cell,
     ChoiceFilter,
     Column,
@@ -40,11 +41,10 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
     SearchFilter,
-    Subject,
-    choose_layout,
+    choose_base_template,
     serve_action,
     serve_list,
     serve_record,
@@ -56,7 +56,10 @@ TITLE = _("活动课程")
 
 
 def _may_begin(request: Request) -> bool:
-    return request.viewer.can_somewhere(VERB) or run_by(request.viewer, local_day(timezone.now())).exists()
+    return (
+        request.viewer.can_somewhere(VERB)
+        or list_groups_managed_by(request.viewer, to_local_date(timezone.now())).exists()
+    )
 
 
 def _filter_places(rows: QuerySet[Activity], paths: list[str]) -> QuerySet[Activity]:
@@ -64,7 +67,7 @@ def _filter_places(rows: QuerySet[Activity], paths: list[str]) -> QuerySet[Activ
     return rows.filter(place_path__in=[*paths, *(path.partition("/")[0] + "/" for path in paths)])
 
 
-@page(signed_in=True)
+@declare_page_access(signed_in=True)
 def desk(request: Request) -> HttpResponse:
     """List the activities that the viewer runs: coming ones, or finished ones with `?over=1`."""
     viewer, now, over = request.viewer, timezone.now(), bool(request.GET.get("over"))
@@ -98,14 +101,16 @@ def desk(request: Request) -> HttpResponse:
             Column(pgettext_lazy("activity", "名额"), "places", numeric=True),
         ],
         views=[
-            ListView(_("未结束")),
-            *(ListView(word, f"?only={name}") for name, (word, _condition) in flags.items()),
-            ListView(_("已结束"), "?over=1"),
+            ListTab(_("未结束")),
+            *(ListTab(word, f"?only={name}") for name, (word, _condition) in flags.items()),
+            ListTab(_("已结束"), "?over=1"),
         ],
         filters=[
             SearchFilter(_("名称或编号"), ["title", "thread__number"], storable=True),
             ChoiceFilter("kind", _("类别"), kinds.choices()),
-            ChoiceFilter("place", _("社区"), [(one.path, one.title) for one in communities()], apply=_filter_places),
+            ChoiceFilter(
+                "place", _("社区"), [(one.path, one.title) for one in list_communities()], apply=_filter_places
+            ),
             ChoiceFilter(
                 "only",
                 _("只看"),
@@ -118,12 +123,12 @@ def desk(request: Request) -> HttpResponse:
         links=[Link(_("全街道的活动"), reverse("culture:activities"), "eye")],
         primary=Link(_("发布活动"), reverse("culture:new"), "plus") if _may_begin(request) else "",
         empty=_("这里还没有活动"),
-        layout=choose_layout(request.viewer),
+        layout=choose_base_template(request.viewer),
     )
     return serve_list(request, listing)
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def new(request: Request) -> HttpResponse:
     """Show and handle the form for a new activity; the query string may preset `kind`, `group` or `parent`."""
     viewer, now, parent = request.viewer, timezone.now(), None
@@ -148,12 +153,14 @@ def new(request: Request) -> HttpResponse:
     action = Action(
         _("新增项目") if parent else _("发布活动"),
         announce,
-        partial(forms.NewForm, viewer=viewer, parent=parent, today=local_day(now), initial=initial),
+        partial(forms.NewForm, viewer=viewer, parent=parent, today=to_local_date(now), initial=initial),
         note=_("除带队人的姓名外，发布后全部公开。"),
         success=_("已发布。请打印通知并张贴。"),
         fields="culture/new_fields.html",
     )
-    return serve_action(request, Subject(title=back.label, url=back.href, layout=choose_layout(request.viewer)), action)
+    return serve_action(
+        request, ActionSubject(title=back.label, url=back.href, layout=choose_base_template(request.viewer)), action
+    )
 
 
 def _build_actions(desk: ActivityDesk, unrolled: list[Slot]) -> dict[str, Action]:
@@ -218,7 +225,7 @@ def _build_actions(desk: ActivityDesk, unrolled: list[Slot]) -> dict[str, Action
             _("冲销"),
             forms.CounterForm,
             planning.counter,
-            offered=any(one.thread_id == row.thread_id for one in money.standing(file.money)),
+            offered=any(one.thread_id == row.thread_id for one in money.list_unreversed_lines(file.money)),
             note=_("原记录和冲销原因都公开。"),
             icon="undo-2",
         ),
@@ -267,7 +274,7 @@ def _find_next_step(desk: ActivityDesk, actions: dict[str, Action], unrolled: li
     return "", "certify"
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def keep(request: Request, number: str) -> HttpResponse:
     """Show an activity's management page: dates, missing helpers, latest sign-ups, money and history."""
     viewer = request.viewer
@@ -275,11 +282,11 @@ def keep(request: Request, number: str) -> HttpResponse:
     row, desk = file.row, ActivityDesk(request, file)
     unrolled = [slot for slot in file.slots if slot.unrolled and slot.row.ends_at <= file.now]
     actions = _build_actions(desk, unrolled)
-    actions["places"] = watch_action(request, actions["places"], row)
+    actions["places"] = add_dependency_check(request, actions["places"], row)
     turn, next_step = _find_next_step(desk, actions, unrolled)
 
     def build_context() -> dict[str, Any]:
-        listed = gate.visible(row.sign_ups.filter(occasion=None, state__in=activities.ACTIVE), viewer, "list")
+        listed = gate.filter_visible(row.sign_ups.filter(occasion=None, state__in=activities.ACTIVE), viewer, "list")
         return desk.build_context("keep") | {
             "turn": turn,
             "visible_links": [*(desk.link_paste() if row.traits.signs_up and file.open else []), *desk.link_check()],
@@ -289,8 +296,8 @@ def keep(request: Request, number: str) -> HttpResponse:
             "past": [slot for slot in file.past if not slot.unrolled][-DATES:],
             "latest": listed.select_related("person").order_by("-pk")[:LATEST] if row.traits.signs_up else [],
             "sums": lists.sums(row) if row.traits.signs_up else None,
-            "real": money.table(file.money, MONEY),
-            "planned": money.table(file.money, MONEY, planned=True),
+            "real": money.build_money_table(file.money, MONEY),
+            "planned": money.build_money_table(file.money, MONEY, planned=True),
             "history": list_history(row),
         }
 
@@ -311,6 +318,6 @@ def keep(request: Request, number: str) -> HttpResponse:
         group_post=number,
         facts="culture/activity_facts.html",
         context=build_context,
-        layout=choose_layout(request.viewer),
+        layout=choose_base_template(request.viewer),
     )
     return serve_record(request, record, actions, next_step=next_step, links=links)

@@ -17,12 +17,12 @@ from mulin.apps.culture.forms import associations as typed
 from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import filing
-from mulin.core.access.person_lookup import named
+from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.pages import Request
-from mulin.core.places.queries import places_for
-from mulin.core.workbench import Action, Cell, ChoiceFilter, Column, Export, Link, Listing, ListView, SearchFilter
+from mulin.core.places.queries import list_permitted_places
+from mulin.core.workbench import Action, Cell, ChoiceFilter, Column, Export, Link, Listing, ListTab, SearchFilter
 from mulin.core.workbench.action_pages import Text
 
 APPLIED = "applied"
@@ -60,7 +60,9 @@ def _build_actions(by: Viewer) -> dict[str, Action]:
     def found(form: typed.FoundForm) -> str:
         said = {name: form.cleaned_data[name] for name in ("place", "founders", "key")}
         filing.need_neighbours(said["founders"], form.cleaned_data["name"])  # before she is asked who is meant
-        row = actions.found(about=form.about(), leader=named(form, "leader", by), by=by, now=timezone.now(), **said)
+        row = actions.found(
+            about=form.about(), leader=resolve_person_field(form, "leader", by), by=by, now=timezone.now(), **said
+        )
         return reverse("culture:association_keep", args=[row.number])
 
     def set_terms(form: typed.TermsForm) -> None:
@@ -71,7 +73,7 @@ def _build_actions(by: Viewer) -> dict[str, Action]:
         "found": Action(
             _("新建社团"),
             found,
-            partial(typed.FoundForm, places=places_for(by, RUN)),
+            partial(typed.FoundForm, places=list_permitted_places(by, RUN)),
             note=_("社团资料立即公开。下一步登记成员，人数够了即可申请备案。"),
             icon="plus",
         )
@@ -92,7 +94,7 @@ def list_associations(request: Request) -> Listing:
     """Build the staff list of the associations in the places where the viewer works."""
     by = request.viewer
     current = Q(group__memberships__ends_on=None, group__memberships__person__left_on=None)
-    places = list(places_for(by, RUN))
+    places = list(list_permitted_places(by, RUN))
 
     def search(rows: QuerySet[Association], words: str) -> QuerySet[Association]:
         return rows.filter(Q(pk__in=queries.listed(by, "desk", words=words)) | Q(thread__number__icontains=words))
@@ -119,9 +121,9 @@ def list_associations(request: Request) -> Listing:
             Column(_("统一社会信用代码"), "credit_code", shown=False),
         ],
         views=[
-            ListView(_("全部")),
-            *(ListView(STATES[name][0], f"?state={name}") for name in (filing.IDEA, APPLIED)),
-            ListView(_("已备案或登记"), "?state=filed&state=registered"),
+            ListTab(_("全部")),
+            *(ListTab(STATES[name][0], f"?state={name}") for name in (filing.IDEA, APPLIED)),
+            ListTab(_("已备案或登记"), "?state=filed&state=registered"),
         ],
         filters=[
             SearchFilter(_("名称或编号"), apply=search, storable=True),

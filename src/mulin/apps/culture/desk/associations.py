@@ -20,16 +20,16 @@ from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import filing
 from mulin.core import gate
-from mulin.core.access.person_lookup import named
+from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.gate import Viewer
-from mulin.core.groups.queries import officers
-from mulin.core.notifications.setback_desk import watch_action
-from mulin.core.pages import Request, page
+from mulin.core.groups.queries import list_office_holders
+from mulin.core.notifications.setback_desk import add_dependency_check
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
 from mulin.core.records import money
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Money
-from mulin.core.records.money_forms import CounterForm, MoneyForm
+from mulin.core.records.money_forms import MoneyForm, MoneyReversalForm
 from mulin.core.workbench import Action, Link, Record, serve_list, serve_record
 from mulin.core.workbench.action_pages import Text
 from mulin.core.workbench.register_history import build_register_timeline
@@ -46,15 +46,15 @@ ENTRIES = {
     "association_closed": (pgettext_lazy("history", "解散社团"), "circle-x"),
 }
 KINDS = {
-    "dues": money.Kind(_("会费"), incoming=True),
-    "grant": money.Kind(_("街道或社区的资助"), incoming=True),
-    "gift": money.Kind(_("捐赠"), incoming=True),
-    "goods": money.Kind(_("买东西"), incoming=False),
-    "other": money.Kind(_("别的开支"), incoming=False),
+    "dues": money.MoneyCategory(_("会费"), incoming=True),
+    "grant": money.MoneyCategory(_("街道或社区的资助"), incoming=True),
+    "gift": money.MoneyCategory(_("捐赠"), incoming=True),
+    "goods": money.MoneyCategory(_("买东西"), incoming=False),
+    "other": money.MoneyCategory(_("别的开支"), incoming=False),
 }
 
 
-@page(verb=RUN, post=True)
+@declare_page_access(verb=RUN, post=True)
 def desk(request: Request) -> HttpResponse:
     """List the associations where the viewer works, with the filing requirements."""
     context = {"steps": list_terms(), "excluded": filing.EXCLUDED}
@@ -159,7 +159,7 @@ def _build_member_actions(row: Association, by: Viewer, members: list[Person]) -
         )
         found["lead"] = build(
             _("变更负责人"),
-            lambda form: actions.hand_over(leader=named(form, "leader", by), **how),
+            lambda form: actions.hand_over(leader=resolve_person_field(form, "leader", by), **how),
             typed.LeaderForm,
             offered=alive,
             note=_("原负责人从此不能再管理这个社团。"),
@@ -172,11 +172,11 @@ def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year:
     now, build = timezone.now(), partial(Action, group=_("经费"))
 
     def pay(form: MoneyForm) -> None:
-        money.record(row.thread, [form.build_money_line()], by=by, now=now, key=form.cleaned_data["key"])
+        money.record_money_lines(row.thread, [form.build_money_line()], by=by, now=now, key=form.cleaned_data["key"])
 
-    def counter(form: CounterForm) -> None:
+    def counter(form: MoneyReversalForm) -> None:
         said = form.cleaned_data
-        money.counter(row.thread, said["line"], why=said["why"], by=by, now=now, key=said["key"])
+        money.reverse_money_line(row.thread, said["line"], why=said["why"], by=by, now=now, key=said["key"])
 
     def post(form: typed.YearForm) -> str:
         actions.post(**form.cleaned_data, number=row.number, by=by, now=now)
@@ -194,8 +194,8 @@ def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year:
         "counter": build(
             _("冲销"),
             counter,
-            partial(CounterForm, rows=lines),
-            offered=bool(money.standing(lines)),
+            partial(MoneyReversalForm, rows=lines),
+            offered=bool(money.list_unreversed_lines(lines)),
             note=_("原记录和冲销原因都公开。"),
             icon="undo-2",
         ),
@@ -214,7 +214,7 @@ def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year:
 def _year(request: Request, row: Association) -> dict[str, Any]:
     """Return the context for the requested year's account; by default last year if still owed, else this year."""
     today = timezone.localdate()
-    years = list(range(today.year, local_day(row.thread.opened_at).year - 1, -1))
+    years = list(range(today.year, to_local_date(row.thread.opened_at).year - 1, -1))
     accounts = {one.year: one for one in row.accounts.all()}
     last = accounts.get(today.year - 1)
     owed = queries.owes(row, today.year - 1) and not (last and last.whole)
@@ -243,19 +243,21 @@ def _link_new_activity(row: Association) -> Link:
     return Link(_("安排社团活动"), href, "calendar-days", _("资料和成员"))
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def keep(request: Request, number: str) -> HttpResponse:
     """Show an association's management page: filing, members, money and annual account."""
     viewer, today = request.viewer, timezone.localdate()
-    row = gate.get(queries.rows(), viewer, KEEP, thread__number=number)
+    row = gate.get_visible_or_404(queries.rows(), viewer, KEEP, thread__number=number)
     members = [one.person for one in queries.members(row).select_related("person").order_by("starts_on", "pk")]
-    rules, lines, year = FilingRule.objects.all(), list(money.lines(row.thread)), _year(request, row)
+    rules, lines, year = FilingRule.objects.all(), list(money.list_money_lines(row.thread)), _year(request, row)
     offered = (
         _build_member_actions(row, viewer, members)
         | _build_money_actions(row, viewer, lines, year)
         | _build_filing_actions(row, viewer, rules)
     )
-    offered |= {name: watch_action(request, offered[name], row.group) for name in {"lead", "close"} & offered.keys()}
+    offered |= {
+        name: add_dependency_check(request, offered[name], row.group) for name in {"lead", "close"} & offered.keys()
+    }
     terms = queries.terms(filing.FILED, today, rules)
     turn, next_step = _find_next_step(
         row, lacking=terms.members - len(members), owed=year["owed"], files="file" in offered
@@ -267,10 +269,10 @@ def keep(request: Request, number: str) -> HttpResponse:
         "status": describe_state(row),
         "members": members,
         "admits": "admit" in offered,
-        "officers": officers(row.group, today).exclude(ends_on=today).select_related("person"),
+        "officers": list_office_holders(row.group, today).exclude(ends_on=today).select_related("person"),
         "terms": terms,
         "turn": turn,
-        "table": money.table(lines, KINDS),
+        "table": money.build_money_table(lines, KINDS),
     }
     record = Record(
         title=row.group.title,

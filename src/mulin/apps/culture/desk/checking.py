@@ -16,21 +16,21 @@ from mulin.apps.culture.forms.cardless import CheckForm
 from mulin.apps.culture.policies import VERB
 from mulin.apps.culture.queries import activities, unchecked
 from mulin.core import gate
-from mulin.core.pages import Request, page
-from mulin.core.people.access_log import log_look
-from mulin.core.workbench import Action, Link, Subject, serve_action
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.people.access_log import log_person_access
+from mulin.core.workbench import Action, ActionSubject, Link, serve_action
 
 MOST_ROWS = 100
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def check_sign_ups(request: Request, number: str) -> HttpResponse:
     """List the unchecked sign-ups of an activity and its shifts, each with the residents it may match."""
     viewer, now = request.viewer, timezone.now()
     row = activities.read(number, viewer, now, "run").row
     if not checking.may_check(viewer, row.place_path):
         raise Http404
-    waiting = gate.visible(unchecked.list_unchecked(now).filter(activity=row), viewer, "list")
+    waiting = gate.filter_visible(unchecked.list_unchecked(now).filter(activity=row), viewer, "list")
     rows = list(waiting.select_related("person__place", "occasion")[:MOST_ROWS])
     proposals = unchecked.propose_residents(rows, row.place_path, viewer)
 
@@ -43,7 +43,7 @@ def check_sign_ups(request: Request, number: str) -> HttpResponse:
     def build_context() -> dict[str, int]:
         shown = [one.person.uuid for one in rows if one.person]
         # The page shows these people's contact details, so the access is logged.
-        log_look(shown, field="contact", purpose=gettext_noop("核对扫码报名"), viewer=viewer, now=now)
+        log_person_access(shown, field="contact", purpose=gettext_noop("核对扫码报名"), viewer=viewer, now=now)
         return {"later": waiting.count() - len(rows)}
 
     action = Action(
@@ -60,5 +60,5 @@ def check_sign_ups(request: Request, number: str) -> HttpResponse:
     back = reverse("culture:keep", args=[number])
     parent = Link(_("活动课程"), reverse("culture:desk"))
     return serve_action(
-        request, Subject(title=row.title, url=back, number=number, parent=parent, context=build_context), action
+        request, ActionSubject(title=row.title, url=back, number=number, parent=parent, context=build_context), action
     )

@@ -10,14 +10,14 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.culture.models import Activity, SignUp
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Consent, Purpose
-from mulin.core.people.queries import took_back
-from mulin.core.places.table import Doors
+from mulin.core.people.queries import has_withdrawn_consent
+from mulin.core.places.table import HomeAddressFormatter
 from mulin.core.workbench import Column
 
 
 def build_contact_columns(activity: Activity, viewer: Viewer, now: datetime) -> list[Column]:
     """Build the address and telephone columns; the telephone is blank if consent to contact was withdrawn."""
-    load_doors = cache(Doors)
+    load_doors = cache(HomeAddressFormatter)
 
     @cache
     def list_unwilling() -> set[int]:
@@ -27,7 +27,7 @@ def build_contact_columns(activity: Activity, viewer: Viewer, now: datetime) -> 
             one.person_id
             for one in theirs
             if one.subject in ("", activity.number)
-            and took_back(one.person, Purpose.CONTACT, now=now, subject=one.subject)
+            and has_withdrawn_consent(one.person, Purpose.CONTACT, now=now, subject=one.subject)
         }
 
     def read_door(row: SignUp) -> str:

@@ -28,9 +28,9 @@ from mulin.apps.culture.views.lessons import found, playing
 from mulin.core import gate
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Kind
-from mulin.core.places.queries import places_for
+from mulin.core.places.queries import list_permitted_places
 from mulin.core.refusals import Refusal
 from mulin.core.workbench import (
     Action,
@@ -41,7 +41,7 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
     SearchFilter,
     serve_list,
@@ -83,11 +83,11 @@ def _describe_media(row: Lesson) -> str:
     return str(_("录像") if row.film else _("录音") if row.sound else _("仅讲义"))
 
 
-@page(verb=WRITE, post=True)
+@declare_page_access(verb=WRITE, post=True)
 def desk(request: Request) -> HttpResponse:
     """List the lessons of the places where the viewer may write, with the form for a new one."""
     viewer = request.viewer
-    places = places_for(viewer, WRITE)
+    places = list_permitted_places(viewer, WRITE)
 
     def begin(form: typed.BeginForm) -> str:
         said = form.cleaned_data
@@ -105,7 +105,7 @@ def desk(request: Request) -> HttpResponse:
     )
     listing = Listing(
         title=TITLE,
-        rows=gate.visible(rows, viewer, "desk").order_by("-thread__changed_at", "-pk"),
+        rows=gate.filter_visible(rows, viewer, "desk").order_by("-thread__changed_at", "-pk"),
         columns=[
             Column(
                 _("标题"),
@@ -120,8 +120,8 @@ def desk(request: Request) -> HttpResponse:
             Column(_("更新时间"), "thread__changed_at", sort="thread__changed_at"),
         ],
         views=[
-            ListView(_("全部")),
-            *(ListView(STATES[name][0], f"?state={name}") for name in ("draft", "review", "published")),
+            ListTab(_("全部")),
+            *(ListTab(STATES[name][0], f"?state={name}") for name in ("draft", "review", "published")),
         ],
         filters=[
             SearchFilter(_("标题、主讲人或编号"), ["title", "teacher", "thread__number"]),
@@ -226,7 +226,7 @@ def _find_next_step(row: Lesson, upload: Upload | None, *, reviews: bool) -> tup
     return (_("按审核意见修改，再提交审核。") if row.note else _("讲义和录像备齐后，提交审核。")), "send"
 
 
-@page(verb=WRITE, post=True)
+@declare_page_access(verb=WRITE, post=True)
 def keep(request: Request, number: str) -> HttpResponse:
     """Show a lesson's management page: text, recording and review."""
     row = found(request, number, "desk")
@@ -235,7 +235,7 @@ def keep(request: Request, number: str) -> HttpResponse:
     turn, next_step = _find_next_step(row, upload, reviews="publish" in offered and offered["publish"].offered)
     context: dict[str, Any] = {
         "upload": upload,
-        "converts": ffmpeg.installed(),
+        "converts": ffmpeg.is_ffmpeg_installed(),
         "proxy": films.public(),
         "piece": uploading.PIECE,
     }
@@ -258,7 +258,7 @@ def keep(request: Request, number: str) -> HttpResponse:
     return serve_record(request, record, offered, next_step=next_step, links=links)
 
 
-@page(verb=WRITE, get=False, post=True)
+@declare_page_access(verb=WRITE, get=False, post=True)
 def piece(request: Request, number: str) -> HttpResponse:
     """Receive one chunk of a recording from `upload.js` and answer with the bytes received so far."""
     found(request, number, "desk")

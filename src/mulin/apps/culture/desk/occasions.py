@@ -19,18 +19,20 @@ from mulin.apps.culture.forms.step import Step
 from mulin.apps.culture.queries import activities
 from mulin.apps.culture.queries import rolls as roll_queries
 from mulin.core import gate
-from mulin.core.notifications.setback_desk import watch_action
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
-from mulin.core.workbench import Link, Record, choose_layout, serve_record
+from mulin.core.notifications.setback_desk import add_dependency_check
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
+from mulin.core.workbench import Link, Record, choose_base_template, serve_record
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def occasion(request: Request, number: str, order: int) -> HttpResponse:
     """Show who is expected at or attended one date of an activity, and the next step due."""
     viewer, now = request.viewer, timezone.now()
     file = activities.read(number, viewer, now, "run")
-    row = gate.get(file.row.occasions.select_related("room"), viewer, "read", order=min(order, dates.MOST + 1))
+    row = gate.get_visible_or_404(
+        file.row.occasions.select_related("room"), viewer, "read", order=min(order, dates.MOST + 1)
+    )
     desk, lines = ActivityDesk(request, file, row), roll_queries.lines(file.row, row)
     on, over = not row.cancelled, row.ends_at <= now
     helpers = [line for line in lines if line.sign_up and line.sign_up.occasion_id]
@@ -85,7 +87,9 @@ def occasion(request: Request, number: str, order: int) -> HttpResponse:
     }
     if file.row.traits.whole:
         note = _("只动这一场，当天的项目不跟着动。要一起改期或取消，请在活动页选“整天改期或取消”。")
-        actions |= {name: watch_action(request, replace(actions[name], note=note), row) for name in ("move", "cancel")}
+        actions |= {
+            name: add_dependency_check(request, replace(actions[name], note=note), row) for name in ("move", "cancel")
+        }
     turns = {
         "roll": actions["roll"].offered and not row.rolled_at and _("照纸上的点名册录入到场情况。"),
         "confirm": waiting and _("帮手的服务时长，须由点名人以外的人确认。"),
@@ -93,7 +97,7 @@ def occasion(request: Request, number: str, order: int) -> HttpResponse:
     }
     next_step, turn = next(((name, text) for name, text in turns.items() if text), ("", ""))
     parent = file.row.parent
-    back = parent if parent and policies.runs(viewer, parent, local_day(now)) else file.row
+    back = parent if parent and policies.runs(viewer, parent, to_local_date(now)) else file.row
     context = {"occasion": row, "lines": lines, "helpers": helpers, "waiting": waiting, "turn": turn}
     record = Record(
         title=_("%(title)s · 第 %(n)s 场") % {"title": file.row.title, "n": row.order},
@@ -106,7 +110,7 @@ def occasion(request: Request, number: str, order: int) -> HttpResponse:
             | context
             | {"stamp": roll_queries.stamp(lines), "history": list_history(file.row, row.order)}
         ),
-        layout=choose_layout(request.viewer),
+        layout=choose_base_template(request.viewer),
     )
     links = [*(desk.link_paste() if gap > 0 else []), *desk.link_check()]
     return serve_record(request, record, actions, next_step=next_step, links=links)

@@ -18,12 +18,12 @@ from mulin.apps.culture.policies import VERB
 from mulin.apps.culture.queries import activities
 from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
-from mulin.core.people.guests import Guest
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person
-from mulin.core.people.pasted_lists import Member
-from mulin.core.people.pasting_desk import serve_paste
-from mulin.core.workbench import Link, Subject
+from mulin.core.people.pasted_lists import SignUpListMember
+from mulin.core.people.pasting_desk import serve_signup_paste_page
+from mulin.core.workbench import ActionSubject, Link
 
 
 @dataclass(frozen=True)
@@ -45,12 +45,12 @@ class SignUpTarget:
     def _build_action_arguments(self) -> dict[str, Any]:
         return {"number": self.activity.number, "by": self.by, "now": timezone.now()}
 
-    def list_members(self) -> list[Member]:
+    def list_members(self) -> list[SignUpListMember]:
         """Return every sign-up on the list, including cancelled ones."""
         rows = self._select_rows().select_related("person")
-        return [Member(row.person, row.who, row.line_key, row.state in ACTIVE) for row in rows]
+        return [SignUpListMember(row.person, row.who, row.line_key, row.state in ACTIVE) for row in rows]
 
-    def add_party(self, party: Sequence[Person | Guest], line_key: str, options: Mapping[str, Any]) -> None:  # noqa: ARG002
+    def add_party(self, party: Sequence[Person | GuestDetails], line_key: str, options: Mapping[str, Any]) -> None:  # noqa: ARG002
         """Sign up a pasted party; the preview has already asked about people of the same name."""
         if self.occasion:
             codes = signing.help_at(order=self.occasion.order, people=party, **self._build_action_arguments())
@@ -66,14 +66,14 @@ class SignUpTarget:
         rows.update(line_key="")
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def paste_sign_ups(request: Request, number: str, order: int | None = None) -> HttpResponse:
     """Import attendees from a pasted group-chat list (接龙), or with `order` the helpers of that occasion."""
     row = activities.read(number, request.viewer, timezone.now(), "run").row
     occasion = row.occasions.filter(order=order).first() if order is not None else None
     if order is not None and occasion is None:
         raise Http404
-    subject = Subject(
+    subject = ActionSubject(
         title=_("第 %(n)s 场") % {"n": order} if occasion else _("报名名单"),
         url=reverse("culture:occasion", args=[number, order])
         if occasion
@@ -82,4 +82,4 @@ def paste_sign_ups(request: Request, number: str, order: int | None = None) -> H
         parent=Link(row.title, reverse("culture:keep", args=[number])),
     )
     note = _("按接龙的先后报名，姓名不公开。来宾以后可以和居民档案合并。")
-    return serve_paste(request, subject, SignUpTarget(row, occasion, request.viewer), note=note)
+    return serve_signup_paste_page(request, subject, SignUpTarget(row, occasion, request.viewer), note=note)

@@ -19,9 +19,9 @@ from mulin.apps.culture.models import SignUp
 from mulin.apps.culture.queries import activities, lists
 from mulin.apps.culture.rules.codes import read_code
 from mulin.core import gate
-from mulin.core.exports import Disclosure, uuids_in
+from mulin.core.exports import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.calling import build_call_cell
 from mulin.core.workbench import (
     Action,
@@ -31,10 +31,10 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
     SearchFilter,
-    choose_layout,
+    choose_base_template,
     serve_list,
     serve_record,
 )
@@ -109,7 +109,7 @@ def _serve_party(desk: ActivityDesk, party: lists.Party) -> HttpResponse:
         template="culture/sign_up.html",
         facts="culture/activity_facts.html",
         context=lambda: desk.build_context() | {"head": head, "status": _state_cell(head), "members": members},
-        layout=choose_layout(request.viewer),
+        layout=choose_base_template(request.viewer),
     )
     return serve_record(request, record, actions, next_step="accept")
 
@@ -118,7 +118,7 @@ def _build_export(viewer: Viewer) -> Export | None:
     field = "contact" if viewer.can_somewhere("people.edit") else "name"
 
     def name_people(rows: QuerySet[SignUp]) -> Disclosure:
-        return Disclosure(uuids_in(rows, "person__uuid"), field, gettext_noop("导出活动的报名名单"))
+        return Disclosure(iter_column_uuids(rows, "person__uuid"), field, gettext_noop("导出活动的报名名单"))
 
     return Export(name_people) if viewer.grants else None
 
@@ -153,12 +153,12 @@ def _build_filters() -> list[SearchFilter | ChoiceFilter]:
     ]
 
 
-@page(signed_in=True)
+@declare_page_access(signed_in=True)
 def helpers(request: Request, number: str) -> HttpResponse:
     """List who took which shift of an activity, in order of time."""
     viewer = request.viewer
     desk = ActivityDesk(request, activities.read(number, viewer, timezone.now(), "run"))
-    rows = gate.visible(desk.file.row.sign_ups.exclude(occasion=None), viewer, "list")
+    rows = gate.filter_visible(desk.file.row.sign_ups.exclude(occasion=None), viewer, "list")
     listing = Listing(
         title=_("帮手名单"),
         parent=desk.parent,
@@ -167,12 +167,12 @@ def helpers(request: Request, number: str) -> HttpResponse:
         filters=_build_filters(),
         export=_build_export(viewer),
         links=desk.link_check(),
-        layout=choose_layout(viewer),
+        layout=choose_base_template(viewer),
     )
     return serve_list(request, listing, "culture/sign_ups.html", desk.build_context("helpers"))
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def sign_ups(request: Request, number: str) -> HttpResponse:
     """List an activity's sign-ups in the order of the draw; `?code=` opens one party."""
     viewer = request.viewer
@@ -193,7 +193,7 @@ def sign_ups(request: Request, number: str) -> HttpResponse:
         intro="culture/come_intro.html",
         icon="plus",
     )
-    rows = gate.visible(row.sign_ups.filter(occasion=None), viewer, "list").select_related("person__place")
+    rows = gate.filter_visible(row.sign_ups.filter(occasion=None), viewer, "list").select_related("person__place")
     listing = Listing(
         title=TITLE,
         subtitle=_("报名 %(all)s 位，有名额 %(placed)s 位，候补 %(waiting)s 位。") % lists.sums(row)._asdict(),
@@ -201,15 +201,15 @@ def sign_ups(request: Request, number: str) -> HttpResponse:
         rows=rows.order_by(F("rank").asc(nulls_last=True), "pk"),
         columns=_build_columns(desk, Column(_("抽签顺序"), "rank", sort="rank", numeric=True)),
         views=[
-            ListView(_("全部")),
-            *(ListView(STATES[name][0], f"?state={name}") for name in ("in", "offered", "waiting")),
+            ListTab(_("全部")),
+            *(ListTab(STATES[name][0], f"?state={name}") for name in ("in", "offered", "waiting")),
         ],
         filters=_build_filters(),
         export=_build_export(viewer),
         actions={"come": come},
         primary="come",
         links=[*(desk.link_paste() if come.offered else []), *desk.link_check()],
-        layout=choose_layout(request.viewer),
+        layout=choose_base_template(request.viewer),
     )
     context = desk.build_context("sign_ups") | {"last": _find_party(desk, request.GET.get("last", ""))}
     return serve_list(request, listing, "culture/sign_ups.html", context)

@@ -19,7 +19,7 @@ from mulin.apps.culture.policies import VERB
 from mulin.apps.culture.queries.activities import File
 from mulin.apps.culture.queries.unchecked import list_unchecked
 from mulin.core.pages import Request
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 from mulin.core.workbench import Action, Cell, Link, TimelineItem
 from mulin.core.workbench.action_pages import Text
 from mulin.core.workbench.register_history import build_register_timeline
@@ -54,7 +54,7 @@ def activity_state_cell(row: Activity, *, over: bool) -> Cell:
 def list_history(row: Activity, order: int | None = None) -> list[TimelineItem]:
     """Return the timeline of an activity, or of one of its occasions."""
 
-    def describe(line: Line) -> str:
+    def describe(line: EntryData) -> str:
         sentence = str(entry_text.TELL.get(line.verb, ""))
         return sentence % line.payload if "%(" in sentence else ""
 

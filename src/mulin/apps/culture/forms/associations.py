@@ -16,14 +16,14 @@ from mulin.apps.culture.actions.associations import About
 from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import filing
-from mulin.core.access.person_lookup import meant
-from mulin.core.fields import AmountField, DayField, PhoneField, TokenField, WholeField
+from mulin.core.access.person_lookup import get_person_by_typed_text
+from mulin.core.fields import AmountField, DayField, PhoneField, TokenField, WholeNumberField
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.places.choosing import WithPlaces
+from mulin.core.places.choosing import PlaceChoicesMixin
 from mulin.core.places.models import Place
-from mulin.core.refusals import Refusal, need
-from mulin.core.retelling import retold
+from mulin.core.refusals import Refusal, require
+from mulin.core.retelling import translate_stored_text
 
 MOST_NAMES, MOST_PAPERS = 200, 20
 
@@ -36,13 +36,13 @@ def parts(typed: str) -> list[str]:
 def people(typed: str, viewer: Viewer) -> list[Person]:
     """Return the residents named in typed text; one refusal lists all names that cannot be resolved."""
     names, found, unknown = parts(typed), [], []
-    need(len(names) <= MOST_NAMES, _("一次最多 %(n)s 位。") % {"n": MOST_NAMES})
+    require(len(names) <= MOST_NAMES, _("一次最多 %(n)s 位。") % {"n": MOST_NAMES})
     for name in names:
         try:
-            found.append(meant(name, viewer))
+            found.append(get_person_by_typed_text(name, viewer))
         except Refusal as refusal:
             unknown.append(str(refusal))
-    need(not unknown, " ".join(unknown))
+    require(not unknown, " ".join(unknown))
     return found
 
 
@@ -83,7 +83,7 @@ class LeaderForm(forms.Form):
     )
 
 
-class FoundForm(WithPlaces, AboutForm, LeaderForm):
+class FoundForm(PlaceChoicesMixin, AboutForm, LeaderForm):
     """The form for founding an association."""
 
     place = forms.ModelChoiceField(
@@ -149,7 +149,7 @@ class FileForm(forms.Form):
         self.terms = terms = queries.terms(step, day if isinstance(day, date) else timezone.localdate(), rules)
         offered = queries.terms(step, timezone.localdate(), rules).papers if self.is_bound else ()
         papers = dict.fromkeys([*terms.papers, *offered])
-        self.fields["papers"].choices = [(one, retold(one)) for one in papers]  # type: ignore[attr-defined]
+        self.fields["papers"].choices = [(one, translate_stored_text(one)) for one in papers]  # type: ignore[attr-defined]
         self.fields["papers"].required = bool(terms.papers)
         if not terms.fen:
             del self.fields["fen"]
@@ -162,7 +162,7 @@ class TermsForm(forms.Form):
 
     step = forms.ChoiceField(label=_("适用环节"), choices=FilingRule.Step.choices)
     starts_on = DayField(label=_("起始日期"), initial=timezone.localdate)
-    members = WholeField(label=_("最少成员人数"), min_value=1, max_value=10_000)
+    members = WholeNumberField(label=_("最少成员人数"), min_value=1, max_value=10_000)
     fen = AmountField(label=_("最低活动资金（元）"), required=False)
     papers = forms.CharField(label=_("所需材料（每行一项）"), max_length=800, widget=forms.Textarea(attrs={"rows": 5}))
     source = forms.CharField(label=_("文件依据"), max_length=200, help_text=_("文件的名称、文号和第几条"))
@@ -172,5 +172,5 @@ class TermsForm(forms.Form):
         """Return the cleaned data as filing requirements."""
         said = self.cleaned_data
         papers = tuple(dict.fromkeys(" ".join(line.split()) for line in said["papers"].splitlines() if line.strip()))
-        need(len(papers) <= MOST_PAPERS, _("材料最多 %(n)s 样。") % {"n": MOST_PAPERS})
+        require(len(papers) <= MOST_PAPERS, _("材料最多 %(n)s 样。") % {"n": MOST_PAPERS})
         return filing.Terms(said["starts_on"], said["members"], said["fen"] or 0, papers, said["source"])

@@ -17,9 +17,9 @@ from mulin.apps.culture.forms.step import Step
 from mulin.apps.culture.queries.unchecked import Proposal
 from mulin.core.fields import PhoneField
 from mulin.core.people import which
-from mulin.core.people.queries import candidate
-from mulin.core.places.actions import clean_name
-from mulin.core.refusals import attempt
+from mulin.core.people.queries import build_namesake
+from mulin.core.places.actions import clean_place_name
+from mulin.core.refusals import catch_refusal
 
 LONGEST_NAME = 40
 
@@ -42,8 +42,8 @@ class CardlessForm(Step):
 
     def clean_name(self) -> str:
         """Validate the name and show a refusal as an error of this field."""
-        with attempt() as tried:
-            return clean_name(self.cleaned_data["name"], LONGEST_NAME)
+        with catch_refusal() as tried:
+            return clean_place_name(self.cleaned_data["name"], LONGEST_NAME)
         raise forms.ValidationError(tried.why)
 
 
@@ -83,7 +83,7 @@ class ReceiptForm(forms.Form):
 def _list_answers(proposal: Proposal) -> Iterator[tuple[str, str]]:
     yield "", _("先不定")
     for person in proposal.candidates:
-        yield str(person.uuid), _("居民：%(who)s") % {"who": which.said(candidate(person))}
+        yield str(person.uuid), _("居民：%(who)s") % {"who": which.describe_namesake(build_namesake(person))}
     if not proposal.row.is_resident:
         yield "guest", _("来宾，没有居民档案")
     yield "decline", _("不予报名")

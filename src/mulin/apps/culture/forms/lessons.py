@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.culture.actions.lessons import Words
 from mulin.apps.culture.models import Activity
 from mulin.core.fields import TokenField
-from mulin.core.places.choosing import WithPlaces
+from mulin.core.places.choosing import PlaceChoicesMixin
 from mulin.core.places.models import Place
 
 
@@ -50,7 +50,7 @@ class WordsForm(forms.Form):
         return Words(**{name: self.cleaned_data[name] for name in WordsForm.base_fields})
 
 
-class BeginForm(WithPlaces, WordsForm):
+class BeginForm(PlaceChoicesMixin, WordsForm):
     place = forms.ModelChoiceField(
         label=_("所属社区"), queryset=Place.objects.none(), empty_label=None, to_field_name="path"
     )

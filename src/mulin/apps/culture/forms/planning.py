@@ -20,20 +20,27 @@ from mulin.apps.culture.policies import VERB
 from mulin.apps.culture.queries.activities import File
 from mulin.apps.culture.rules import kinds, window, wording
 from mulin.apps.culture.rules.money import KINDS as MONEY
-from mulin.core.fields import ClockField, DayField, MomentField, TokenField, WholeField
+from mulin.core.fields import ClockField, DayField, MomentField, TokenField, WholeNumberField
 from mulin.core.gate import Viewer
-from mulin.core.groups.models import Group, Kind
-from mulin.core.groups.queries import run_by
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.groups.queries import list_groups_managed_by
 from mulin.core.places import bookings
 from mulin.core.places.models import Facility, Place
 from mulin.core.places.models import Kind as PlaceKind
-from mulin.core.places.queries import COMMUNITIES, community_path
+from mulin.core.places.queries import COMMUNITIES, get_community_path
 from mulin.core.records import money_forms
-from mulin.core.records.days import ZONE, local_day
-from mulin.core.refusals import need
+from mulin.core.records.days import ZONE, to_local_date
+from mulin.core.refusals import require
 
 MOST_PLACES = 20_000
-ORGANISING = (Kind.ASSOCIATION, Kind.TEAM, Kind.COMMITTEE, Kind.BRANCH, Kind.BUREAU, Kind.OFFICE)
+ORGANISING = (
+    GroupKind.ASSOCIATION,
+    GroupKind.TEAM,
+    GroupKind.COMMITTEE,
+    GroupKind.BRANCH,
+    GroupKind.BUREAU,
+    GroupKind.OFFICE,
+)
 
 
 class _Rooms(forms.Form):
@@ -58,9 +65,9 @@ class _When(_Rooms):
     day = DayField(label=_("日期"))
     starts = ClockField(label=_("开始时间"))
     ends = ClockField(label=_("结束时间"))
-    weeks = WholeField(label=_("每周重复的次数"), required=False, min_value=1, max_value=53)
+    weeks = WholeNumberField(label=_("每周重复的次数"), required=False, min_value=1, max_value=53)
     spot = forms.CharField(label=_("具体位置"), max_length=60, required=False, help_text=_("像“东门”“3 号桌”"))
-    helpers = WholeField(label=_("每场帮手人数"), required=False, min_value=0, max_value=MOST_HELPERS)
+    helpers = WholeNumberField(label=_("每场帮手人数"), required=False, min_value=0, max_value=MOST_HELPERS)
 
     WHEN = ("day", "starts", "ends", "weeks", "room", "spot", "helpers")
 
@@ -94,7 +101,7 @@ class _Words(forms.Form):
     needs = forms.CharField(label=_("所需物资"), max_length=200, required=False, help_text=_("桌椅、电源、热水"))
     rain_plan = forms.CharField(label=_("雨天预案"), max_length=200, required=False)
     hope = forms.CharField(label=_("活动目标"), max_length=200, required=False)
-    hoped = WholeField(label=_("预计人次"), required=False, min_value=1, max_value=1_000_000)
+    hoped = WholeNumberField(label=_("预计人次"), required=False, min_value=1, max_value=1_000_000)
 
     WORDS = ("title", "text", "needs", "rain_plan", "hope", "hoped")
 
@@ -110,14 +117,16 @@ class NewForm(_Words, _When):
     kind = forms.ChoiceField(label=_("类别"))
     place = forms.ChoiceField(label=_("举办范围"))
     group = forms.ChoiceField(label=_("主办组织"), required=False)
-    places = WholeField(
+    places = WholeNumberField(
         label=pgettext_lazy("activity", "名额"),
         required=False,
         min_value=1,
         max_value=MOST_PLACES,
         help_text=_("空着，就照场地的座位"),
     )
-    kept = WholeField(label=_("其中预留名额（给没法报名的人）"), required=False, min_value=0, max_value=MOST_PLACES)
+    kept = WholeNumberField(
+        label=_("其中预留名额（给没法报名的人）"), required=False, min_value=0, max_value=MOST_PLACES
+    )
     closes_at = MomentField(label=_("报名截止时间"), required=False, help_text=_("空着，就到头一次的三天前"))
     sentence = forms.CharField(
         label=_("抽签用的一句话"),
@@ -137,9 +146,9 @@ class NewForm(_Words, _When):
     def __init__(self, *args: Any, viewer: Viewer, parent: Activity | None, today: date, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.viewer, self.parent, self.works = viewer, parent, viewer.can_somewhere(VERB)
-        near = Q(pk__in=run_by(viewer, today)) | Q(viewer.build_scope_filter(VERB), kind__in=ORGANISING)
+        near = Q(pk__in=list_groups_managed_by(viewer, today)) | Q(viewer.build_scope_filter(VERB), kind__in=ORGANISING)
         if parent:  # any group may have a stall
-            near |= Q(kind__in=(Kind.ASSOCIATION, Kind.TEAM))
+            near |= Q(kind__in=(GroupKind.ASSOCIATION, GroupKind.TEAM))
         self.groups = {str(row.uuid): row for row in Group.objects.filter(near, ended_on=None).order_by("kind", "pk")}
         homes = Place.objects.filter(kind__in=(PlaceKind.STREET, *COMMUNITIES)).order_by("path")
         self.homes = {row.path: row for row in homes}
@@ -155,7 +164,7 @@ class NewForm(_Words, _When):
         if parent or not own:
             del fields["place"]
         home = parent.place_path if parent else own[0][0] if own else ""
-        self.set_room_choices(list(bookings.rooms(today)), home)
+        self.set_room_choices(list(bookings.list_bookable_rooms(today)), home)
 
     def parts(self) -> list[tuple[Any, list[forms.BoundField]]]:
         """Return the bound fields grouped under their headings."""
@@ -168,7 +177,7 @@ class NewForm(_Words, _When):
         return {
             "kind": data["kind"],
             "words": self.words(),
-            "place": self.homes[path or community_path(group.place_path if group else "")],
+            "place": self.homes[path or get_community_path(group.place_path if group else "")],
             "when": self.when(),
             "group": group,
             "leader": Names(self.viewer, self.parent, runs=True).resolve_leader(self, "leader"),
@@ -229,7 +238,7 @@ class MoveForm(DatesForm):
         """Remove the weekly repetition and prefill the occasion's day."""
         super().prepare()
         del self.fields["weeks"]
-        self.initial["day"] = local_day(self.occasion.starts_at) if self.occasion else None
+        self.initial["day"] = to_local_date(self.occasion.starts_at) if self.occasion else None
 
     def arguments(self) -> dict[str, Any]:
         """Return the occasion's number, its new time and place, and the reason."""
@@ -266,7 +275,7 @@ class DayForm(Step, _Rooms):
         self.order_fields(["day", "how", "to", "room", "why"])
         self.set_room_choices(self.file.rooms, self.file.row.place_path, _("场地不变"))
         days = dict.fromkeys(
-            local_day(slot.row.starts_at) for slot in self.file.coming if slot.open and not slot.row.came
+            to_local_date(slot.row.starts_at) for slot in self.file.coming if slot.open and not slot.row.came
         )
         self.set_choices("day", [*((str(day), wording.weekday(day)) for day in days), (self.ALL, _("还没办的全部"))])
 
@@ -274,8 +283,8 @@ class DayForm(Step, _Rooms):
         """Return the move or cancellation; cancelling must be chosen, never inferred from empty fields."""
         data, room = self.cleaned_data, self.rooms.get(self.cleaned_data["room"])
         moved = bool(data["to"] or room)
-        need(moved or data["how"] == "cancel", _("请写改到哪一天，或者选另一个场地。"))
-        need(not moved or data["how"] == "move", _("选了不办，就不要再写新的日子和场地。"))
+        require(moved or data["how"] == "cancel", _("请写改到哪一天，或者选另一个场地。"))
+        require(not moved or data["how"] == "move", _("选了不办，就不要再写新的日子和场地。"))
         day = None if data["day"] == self.ALL else date.fromisoformat(data["day"])
         return {"day": day, "to": data["to"], "room": room, "why": data["why"], "key": data["key"]}
 
@@ -283,8 +292,8 @@ class DayForm(Step, _Rooms):
 class PlacesForm(Step):
     """The form for changing an activity's total and reserved places."""
 
-    places = WholeField(label=pgettext_lazy("activity", "名额"), min_value=1, max_value=MOST_PLACES)
-    kept = WholeField(
+    places = WholeNumberField(label=pgettext_lazy("activity", "名额"), min_value=1, max_value=MOST_PLACES)
+    kept = WholeNumberField(
         label=_("其中预留名额（给没法报名的人）"),
         min_value=0,
         max_value=MOST_PLACES,
@@ -328,7 +337,7 @@ class MoneyForm(Step, money_forms.MoneyForm):
         }
 
 
-class CounterForm(Step, money_forms.CounterForm):
+class CounterForm(Step, money_forms.MoneyReversalForm):
     """The form for reversing one of the activity's own lines of money."""
 
     def __init__(self, *args: Any, file: File, **kwargs: Any) -> None:

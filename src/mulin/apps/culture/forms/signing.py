@@ -19,11 +19,11 @@ from mulin.apps.culture.policies import VERB
 from mulin.apps.culture.queries import rolls
 from mulin.apps.culture.queries.activities import Slot, by_day
 from mulin.apps.culture.rules import wording
-from mulin.core.fields import DayField, PhoneField, WholeField
-from mulin.core.people.guests import Guest
+from mulin.core.fields import DayField, PhoneField, WholeNumberField
+from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person
-from mulin.core.places.normal import name_key
-from mulin.core.refusals import need
+from mulin.core.places.normal import build_name_key
+from mulin.core.refusals import require
 
 MOST_GAPS = 40
 
@@ -51,12 +51,12 @@ class _Who(Step):
             self.fields["who"].help_text = _("姓名，或者邻里卡的卡号；给自己报就空着")
             self.fields["who"].required = not self.viewer.person
 
-    def first(self) -> Person | Guest | str:
+    def first(self) -> Person | GuestDetails | str:
         """Return the person who signs up: the one named, or else the viewer."""
         if self.cleaned_data.get("who"):
             who = self.names.resolve_field(self, "who", self.cleaned_data["phone"])
             hers = isinstance(who, Person) and self.viewer.can(VERB, who.place_path)
-            need(hers or self.runs, _("这一位不在本社区的居民登记里，请办活动的社区替他报。"))
+            require(hers or self.runs, _("这一位不在本社区的居民登记里，请办活动的社区替他报。"))
             return who
         if not self.viewer.person:
             raise Http404
@@ -179,7 +179,7 @@ class RollForm(Step):
     others = lines(
         gettext_lazy("未报名的到场人员"), 4000, help_text=gettext_lazy("写名字，一行一位；同名的写上门牌或卡号")
     )
-    guests = WholeField(label=gettext_lazy("未留名的人数"), required=False, min_value=0, max_value=MOST_GUESTS)
+    guests = WholeNumberField(label=gettext_lazy("未留名的人数"), required=False, min_value=0, max_value=MOST_GUESTS)
     signed = forms.BooleanField(required=False)
     based_on = forms.CharField(widget=forms.HiddenInput, required=False, max_length=40)
 
@@ -219,13 +219,15 @@ class RollForm(Step):
         """
         data, there = self.cleaned_data, {rolls.THERE, ""} if self.cleaned_data.get("rest") else {rolls.THERE}
         unmarked = [line.name for line in self.lines if line.sign_up and not line.mark and "" not in there]
-        need(not unmarked, _("还没有标到没到：%(names)s。") % {"names": _("、").join(unmarked[:10])})
+        require(not unmarked, _("还没有标到没到：%(names)s。") % {"names": _("、").join(unmarked[:10])})
         came: list[Came] = [line.who for line in self.lines if line.mark in there]
-        listed = {name_key(line.name) for line in self.lines}
+        listed = {build_name_key(line.name) for line in self.lines}
         for typed in self.names.resolve_names(data["others"], strangers=True):
-            who = typed.name if isinstance(typed, Guest) and not typed.phone else typed  # nobody to tell, so no record
-            twice = isinstance(who, str) and name_key(who) in listed
-            need(not twice, _("点名册上已经有%(name)s。是同名的另一位，请算在没有留名字的里面。") % {"name": who})
+            who = (
+                typed.name if isinstance(typed, GuestDetails) and not typed.phone else typed
+            )  # nobody to tell, so no record
+            twice = isinstance(who, str) and build_name_key(who) in listed
+            require(not twice, _("点名册上已经有%(name)s。是同名的另一位，请算在没有留名字的里面。") % {"name": who})
             came.append(who)
         return {
             "order": self.occasion.order if self.occasion else 0,

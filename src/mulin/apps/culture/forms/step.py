@@ -17,13 +17,13 @@ from mulin.core.access import person_lookup
 from mulin.core.fields import TokenField
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Membership
-from mulin.core.meetings.queries.identity import UNREGISTERED, unregistered
+from mulin.core.meetings.queries.identity import UNREGISTERED, parse_unregistered_name
 from mulin.core.people import guests
 from mulin.core.people import queries as people
-from mulin.core.people.guests import Guest
+from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person
-from mulin.core.places.normal import name_key
-from mulin.core.refusals import Refusal, need
+from mulin.core.places.normal import build_name_key
+from mulin.core.refusals import Refusal, require
 
 BETWEEN = re.compile(r"[\n、，,；;]+")
 SEVERAL = re.compile(r"[\u3400-\u9fff]{2,4}(?:\s+[\u3400-\u9fff]{2,4})+")
@@ -57,27 +57,27 @@ class Names:
             found |= Q(pk__in=SignUp.objects.filter(activity=row).values("person")) | Q(pk__in=members.values("person"))
             found |= Q(pk__in=Presence.objects.filter(occasion__activity=row).values("person"))
             found |= Q(pk__in=[one.leader_id for one in both if one.leader_id])
-        return list(people.living().filter(found).distinct())
+        return list(people.list_current_residents().filter(found).distinct())
 
-    def resolve_name(self, typed: str, *, strangers: bool) -> Person | Guest | str:
+    def resolve_name(self, typed: str, *, strangers: bool) -> Person | GuestDetails | str:
         """Resolve a typed name to a resident, a guest, or the text itself if `strangers` are expected.
 
         It is a guest if the text says so or gives a telephone number. A viewer who cannot search may always
         type a name that is not found here; the action looks it up.
         """
-        name, phone = guests.split_phone(typed)
-        if (stranger := unregistered(name)) is not None:
-            return Guest(stranger, phone)
-        if self.runs and (card := person_lookup.by_card(typed)):
+        name, phone = guests.split_name_and_phone(typed)
+        if (stranger := parse_unregistered_name(name)) is not None:
+            return GuestDetails(stranger, phone)
+        if self.runs and (card := person_lookup.find_scanned_or_typed_card(typed)):
             return card.person
         if self.searches:
-            found, sure = person_lookup.lookup(typed, self.viewer)
+            found, sure = person_lookup.find_people_by_typed_text(typed, self.viewer)
             if sure:
-                return found[0] if len(found) == 1 else people.meant(typed, self.viewer)
+                return found[0] if len(found) == 1 else people.get_person_by_typed_name(typed, self.viewer)
         if name and phone:
-            return Guest(name, phone)
-        near = [person for person in self._findable_people if person.name_key == name_key(typed)]
-        need(len(near) < 2, _("有几位都叫%(name)s，请改写邻里卡的卡号。") % {"name": typed[:60]})
+            return GuestDetails(name, phone)
+        near = [person for person in self._findable_people if person.name_key == build_name_key(typed)]
+        require(len(near) < 2, _("有几位都叫%(name)s，请改写邻里卡的卡号。") % {"name": typed[:60]})
         if near:
             return near[0]
         with_door = not (self.searches or self.runs or strangers or typed[:1].isascii())
@@ -88,33 +88,33 @@ class Names:
             raise Refusal(why % {"text": typed[:60]})
         return typed
 
-    def resolve_names(self, text: str, *, strangers: bool) -> list[Person | Guest | str]:
+    def resolve_names(self, text: str, *, strangers: bool) -> list[Person | GuestDetails | str]:
         """Resolve several names separated by line breaks, commas or spaces."""
         text = BEFORE_PHONE.sub(" ", text)
         pieces = [piece.strip() for piece in BETWEEN.split(re.sub(f"[，,（( ]*{UNREGISTERED}", UNREGISTERED, text))]
         pieces = [name for piece in pieces for name in (piece.split() if SEVERAL.fullmatch(piece) else [piece]) if name]
-        need(len(pieces) <= MOST_NAMES, _("一次最多写 %(n)s 个名字。") % {"n": MOST_NAMES})
+        require(len(pieces) <= MOST_NAMES, _("一次最多写 %(n)s 个名字。") % {"n": MOST_NAMES})
         return [self.resolve_name(piece, strangers=strangers) for piece in pieces]
 
-    def resolve_field(self, form: forms.Form, name: str, phone: str = "") -> Person | Guest | str:
+    def resolve_field(self, form: forms.Form, name: str, phone: str = "") -> Person | GuestDetails | str:
         """Resolve the one name in a form field; a worker is asked to choose if several residents match.
 
         `phone` is a guest's number from another field.
         """
         typed: str = form.cleaned_data[name]
-        if self.searches and unregistered(typed) is None:
-            if person_lookup.lookup(typed, self.viewer)[0]:
-                return person_lookup.named(form, name, self.viewer)
-            known = guests.list_guests().filter(name_key=name_key(typed)).exclude(phone="")
-            if not phone and len(found := gate.visible(known, self.viewer, "search")[:2]) == 1:
+        if self.searches and parse_unregistered_name(typed) is None:
+            if person_lookup.find_people_by_typed_text(typed, self.viewer)[0]:
+                return person_lookup.resolve_person_field(form, name, self.viewer)
+            known = guests.list_guests().filter(name_key=build_name_key(typed)).exclude(phone="")
+            if not phone and len(found := gate.filter_visible(known, self.viewer, "search")[:2]) == 1:
                 return found[0]
-        bare = guests.split_phone(typed)[0].partition(UNREGISTERED)[0].rstrip("，,")
-        need(not BETWEEN.search(bare), _("这一格只写一位。"))
-        if phone and not person_lookup.by_card(typed):
-            return Guest(unregistered(bare) or bare.rstrip(" （("), phone)
+        bare = guests.split_name_and_phone(typed)[0].partition(UNREGISTERED)[0].rstrip("，,")
+        require(not BETWEEN.search(bare), _("这一格只写一位。"))
+        if phone and not person_lookup.find_scanned_or_typed_card(typed):
+            return GuestDetails(parse_unregistered_name(bare) or bare.rstrip(" （("), phone)
         return self.resolve_name(typed, strangers=False)
 
-    def resolve_leader(self, form: forms.Form, name: str) -> Person | Guest | None:
+    def resolve_leader(self, form: forms.Form, name: str) -> Person | GuestDetails | None:
         """Resolve a field to a resident or guest, refusing an unmatched name; return None if it is empty."""
         found = self.resolve_field(form, name) if form.cleaned_data[name] else None
         if isinstance(found, str):

@@ -11,10 +11,10 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.culture.queries.activities import File, Slot
 from mulin.apps.culture.rules import wording
-from mulin.core.language import in_english, short_day
-from mulin.core.places.queries import duty_phone, street
-from mulin.core.records.days import local_day
-from mulin.core.records.queries import latest_day
+from mulin.core.language import format_short_date, is_english_active
+from mulin.core.places.queries import choose_duty_phone, find_subdistrict
+from mulin.core.records.days import to_local_date
+from mulin.core.records.queries import find_latest_sealed_day
 from mulin.engines.typeset import Block, Column, Facts, Poster, Table
 
 
@@ -28,12 +28,17 @@ class Frame:
     @cached_property
     def head(self) -> dict[str, Any]:
         """Return the header values that every sheet needs: community, telephone, day and language."""
-        place, today = self.file.row.place, local_day(self.file.now)
-        return {"community": place.title, "phone": duty_phone(place, street()), "day": today, "english": in_english()}
+        place, today = self.file.row.place, to_local_date(self.file.now)
+        return {
+            "community": place.title,
+            "phone": choose_duty_phone(place, find_subdistrict()),
+            "day": today,
+            "english": is_english_active(),
+        }
 
     def build_poster(self, kind: object, blocks: Sequence[Block], **more: Any) -> Poster:
         """Build a poster for the activity, in type as large as the page allows."""
-        row, sealed = self.file.row, latest_day()
+        row, sealed = self.file.row, find_latest_sealed_day()
         usual = {"title": row.title, "link": self.link, "day_code": sealed.code if sealed else ""}
         signed = row.group.title if row.group else ""
         return Poster(kind=str(kind)[:24], blocks=blocks, number=row.number, signed=signed, **self.head, **usual | more)
@@ -42,12 +47,14 @@ class Frame:
 def dates(slots: Sequence[Slot]) -> Block:
     """Build the PDF block of times and places: a few lines if all dates are alike, else a table."""
     on = [slot.row for slot in slots if not slot.row.cancelled]
-    alike = {(wording.hours(row.starts_at, row.ends_at), row.where, local_day(row.starts_at).weekday()) for row in on}
+    alike = {
+        (wording.hours(row.starts_at, row.ends_at), row.where, to_local_date(row.starts_at).weekday()) for row in on
+    }
     if len(on) == 1:
         when = wording.span(on[0].starts_at, on[0].ends_at)
         return Facts([(_("时间"), when), (_("地点"), on[0].where)], large=True)
     if len(alike) == 1 and len(on) == len(slots):
-        days = _("、").join(short_day(local_day(row.starts_at)) for row in on[:100])
+        days = _("、").join(format_short_date(to_local_date(row.starts_at)) for row in on[:100])
         first = _("%(when)s 起，一共 %(n)s 次") % {"when": wording.span(on[0].starts_at, on[0].ends_at), "n": len(on)}
         return Facts([(_("时间"), first), (_("地点"), on[0].where), (_("日期"), days)])
     rows = [

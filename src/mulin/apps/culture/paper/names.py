@@ -11,9 +11,9 @@ from mulin.apps.culture.queries import rolls
 from mulin.apps.culture.queries.activities import Slot
 from mulin.apps.culture.queries.lists import Party
 from mulin.apps.culture.rules import wording
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.people.models import Proof
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.engines.typeset import Block, Column, Facts, Framed, ListSheet, Poster, Record, Signing
 
 State = SignUp.State
@@ -89,7 +89,7 @@ def tasks(frame: Frame) -> ListSheet:
         helpers.setdefault(one.occasion_id, []).append(one.who)
     rows = [
         [
-            f"{short_day(local_day(slot.row.starts_at))} {slot.row.hours}",
+            f"{format_short_date(to_local_date(slot.row.starts_at))} {slot.row.hours}",
             slot.activity.title,
             slot.row.where,
             slot.activity.needs,
@@ -130,5 +130,5 @@ def certificate(frame: Frame, proof: Proof, check: str) -> Record:
         proof=_("真不真，扫码或者在网页上输编号，和点名册对一对。"),
         link=f"{check}?number={proof.number}",
         scan=_("扫一扫，对一对"),
-        **frame.head | {"day": local_day(proof.issued_at)},
+        **frame.head | {"day": to_local_date(proof.issued_at)},
     )

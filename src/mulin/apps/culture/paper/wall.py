@@ -12,7 +12,7 @@ from mulin.apps.culture.queries.activities import File, by_day
 from mulin.apps.culture.rules import wording
 from mulin.apps.culture.rules.money import KINDS as MONEY
 from mulin.core import costs
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.records import money
 from mulin.engines import sample
 from mulin.engines.sample.lots import SCRIPT
@@ -97,7 +97,7 @@ def draw(frame: Frame) -> list[Poster]:
         blocks.append(Paragraph(_("有人退出，社区会通知候补的人。没抽中的，下次报名多一支签。")))
         sheets.append(frame.build_poster(_("抽签结果"), blocks))
     digest, unknown = sample.list_hash(tickets), _("今夜封存，明早公布")
-    seed = _("%(day)s的校验码") % {"day": short_day(row.closed_on) if row.closed_on else ""}
+    seed = _("%(day)s的校验码") % {"day": format_short_date(row.closed_on) if row.closed_on else ""}
     columns = [Column(_("报名号"), 6, "right"), Column(_("人数"), 3, "center"), Column(_("签数"), 3, "center")]
     listed = [
         Facts([(_("抽签用的话"), row.words), (seed, row.day_code or unknown), (_("名额"), str(row.drawn_for))]),
@@ -112,14 +112,14 @@ def draw(frame: Frame) -> list[Poster]:
 def account(frame: Frame) -> list[Poster]:
     """Build the poster that compares an activity's results with its plans and lists every sum of money."""
     file, row, outcome = frame.file, frame.file.row, frame.file.outcome
-    real, planned = money.totals(file.money), money.totals(file.money, planned=True)
+    real, planned = money.compute_money_totals(file.money), money.compute_money_totals(file.money, planned=True)
     wanted = sum(slot.row.helpers_wanted for slot in file.slots if not slot.row.cancelled)
     rows = [
         [_("场次"), str(len(file.slots)), str(outcome.held)],
         [_("到场人次"), str(row.hoped or "—"), str(outcome.came)],
         [_("帮手人次"), str(wanted), f"{outcome.shifts} · {wording.length(outcome.minutes)}"],
-        [_("收入"), costs.said(planned.came), costs.said(real.came)],
-        [_("支出"), costs.said(planned.went), costs.said(real.went)],
+        [_("收入"), costs.format_amount(planned.came), costs.format_amount(real.came)],
+        [_("支出"), costs.format_amount(planned.went), costs.format_amount(real.went)],
     ]
     blocks: list[Block] = [Table([Column(_("项目"), 2), Column(_("原来的打算"), 2), Column(_("实际"), 3)], rows)]
     if words := [
@@ -128,12 +128,12 @@ def account(frame: Frame) -> list[Poster]:
         blocks.append(Facts(words))
     sums = [
         [
-            short_day(one.day),
+            format_short_date(one.day),
             one.what or str(MONEY[one.kind].title),
-            ("+" if one.incoming else "−") + costs.figure(one.fen),
+            ("+" if one.incoming else "−") + costs.format_hundredths(one.fen),
             _("有") if one.receipt else _("没有"),
         ]
-        for one in money.standing(file.money)
+        for one in money.list_unreversed_lines(file.money)
         if not one.planned
     ]
     if sums:

@@ -16,14 +16,14 @@ from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.apps.culture.rules import kinds, wording
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.people.availability import Span
+from mulin.core.people.availability import BusyPeriod
 from mulin.core.places import bookings
 from mulin.core.places.bookings import Booking
 from mulin.core.places.models import Facility
 from mulin.core.records import money
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Money
-from mulin.core.records.queries import with_head
+from mulin.core.records.queries import annotate_register_head
 
 State = SignUp.State
 ACTIVE = (State.ENTERED, State.IN, State.WAITING, State.OFFERED)
@@ -100,8 +100,8 @@ class File:
     @cached_property
     def coming(self) -> list[Slot]:
         """Return the occasions of today and later."""
-        today = local_day(self.now)
-        return [slot for slot in self.slots if local_day(slot.row.starts_at) >= today]
+        today = to_local_date(self.now)
+        return [slot for slot in self.slots if to_local_date(slot.row.starts_at) >= today]
 
     @property
     def past(self) -> list[Slot]:
@@ -132,12 +132,12 @@ class File:
     @cached_property
     def rooms(self) -> list[Facility]:
         """Return the rooms that can be booked today."""
-        return list(bookings.rooms(local_day(self.now)))
+        return list(bookings.list_bookable_rooms(to_local_date(self.now)))
 
     @cached_property
     def money(self) -> list[Money]:
         """Return the lines of money of the activity and its parts."""
-        return list(money.lines(*{self.row.thread, *(slot.activity.thread for slot in self.slots)}))
+        return list(money.list_money_lines(*{self.row.thread, *(slot.activity.thread for slot in self.slots)}))
 
     @cached_property
     def gaps(self) -> list[Slot]:
@@ -163,7 +163,7 @@ class File:
 
 def by_day(slots: list[Slot]) -> list[tuple[date, list[Slot]]]:
     """Group a time-ordered programme by day."""
-    return [(day, list(there)) for day, there in groupby(slots, key=lambda slot: local_day(slot.row.starts_at))]
+    return [(day, list(there)) for day, there in groupby(slots, key=lambda slot: to_local_date(slot.row.starts_at))]
 
 
 def read(number: str, viewer: Viewer, now: datetime, purpose: str = "read") -> File:
@@ -172,7 +172,7 @@ def read(number: str, viewer: Viewer, now: datetime, purpose: str = "read") -> F
     With the purpose `run`, only an organiser gets it. The row is annotated with the register's `head`.
     """
     rows = Activity.objects.select_related("thread", "place", "group", "leader")
-    row = gate.get(with_head(rows), viewer, purpose, thread__number=number)
+    row = gate.get_visible_or_404(annotate_register_head(rows), viewer, purpose, thread__number=number)
     if row.parent_id:  # few have one, and joining it costs every page
         row.parent = Activity.objects.select_related("thread", "leader").get(pk=row.parent_id)
     return File(row, now)
@@ -182,7 +182,7 @@ def listed(viewer: Viewer, now: datetime, *, purpose: str = "list", over: bool =
     """Return coming activities with their next date, open sign-ups first; or past ones with their last date."""
     dates = Occasion.objects.filter(activity=OuterRef("pk"))
     ahead = dates.filter(cancelled=False, ends_at__gt=now)
-    rows = gate.visible(Activity.objects.select_related("thread", "place"), viewer, purpose)
+    rows = gate.filter_visible(Activity.objects.select_related("thread", "place"), viewer, purpose)
     if over:
         last = Subquery(dates.order_by("-starts_at").values("starts_at")[:1])
         return rows.filter(~Exists(ahead)).annotate(at=last).order_by("-at", "-pk")
@@ -213,9 +213,9 @@ def rooms_taken(rooms: Collection[int], first: datetime, last: datetime) -> Iter
         yield Booking(room, starts, ends, number, title)
 
 
-def shifts(people: Collection[int], first: datetime, last: datetime) -> Iterator[Span]:
+def shifts(people: Collection[int], first: datetime, last: datetime) -> Iterator[BusyPeriod]:
     """Yield the times at which these people have shifts, for `people.availability`."""
     rows = SignUp.objects.filter(person__in=people, state=State.IN, occasion__cancelled=False)
     rows = rows.filter(occasion__starts_at__lt=last, occasion__ends_at__gt=first)
     for person, starts, ends, uuid in rows.values_list("person", "occasion__starts_at", "occasion__ends_at", "uuid"):
-        yield Span(person, starts, ends, str(uuid))
+        yield BusyPeriod(person, starts, ends, str(uuid))

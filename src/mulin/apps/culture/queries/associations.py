@@ -15,9 +15,9 @@ from mulin.apps.culture.rules import filing
 from mulin.core import costs, gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Membership
-from mulin.core.records.days import midnight
+from mulin.core.records.days import start_of_day
 from mulin.core.records.models import Money
-from mulin.core.records.search import match_columns
+from mulin.core.records.search import build_column_search_filter
 
 
 def rows() -> QuerySet[Association]:
@@ -27,13 +27,13 @@ def rows() -> QuerySet[Association]:
 
 def listed(viewer: Viewer, purpose: str, *, words: str = "", kind: str = "", place: str = "") -> QuerySet[Association]:
     """Return matching associations by community and kind; sub-district ones appear under every community."""
-    found = gate.visible(rows(), viewer, purpose)
+    found = gate.filter_visible(rows(), viewer, purpose)
     if place:
         found = found.filter(Q(group__place_path__startswith=place) | Q(group__place__parent=None))
     if kind:
         found = found.filter(kind=kind)
     if words.strip():
-        found = found.filter(match_columns(words, ["group__name_key", "purpose"]))
+        found = found.filter(build_column_search_filter(words, ["group__name_key", "purpose"]))
     return found.order_by("group__place_path", "kind", "pk")
 
 
@@ -51,12 +51,12 @@ def members(association: Association) -> QuerySet[Membership]:
 
 def owing(year: int) -> Q:
     """Build the filter for associations that owe a year's account: active ones entered before its July."""
-    return Q(state__in=filing.ACTIVE, thread__opened_at__lt=midnight(date(year, 7, 1)))
+    return Q(state__in=filing.ACTIVE, thread__opened_at__lt=start_of_day(date(year, 7, 1)))
 
 
 def owes(association: Association, year: int) -> bool:
     """Return whether an association must post an account for the year."""
-    return association.state in filing.ACTIVE and association.thread.opened_at < midnight(date(year, 7, 1))
+    return association.state in filing.ACTIVE and association.thread.opened_at < start_of_day(date(year, 7, 1))
 
 
 @dataclass(frozen=True)
@@ -92,11 +92,11 @@ class Year:
 
 
 def _hours(minutes: int) -> str:
-    return costs.figure((minutes * 10 + 30) // 60 * 10)
+    return costs.format_hundredths((minutes * 10 + 30) // 60 * 10)
 
 
 def _yuan(fen: int) -> str:
-    return f"−{costs.said(-fen)}" if fen < 0 else costs.said(fen)
+    return f"−{costs.format_amount(-fen)}" if fen < 0 else costs.format_amount(fen)
 
 
 def posted(account: YearAccount) -> Year:
@@ -118,7 +118,7 @@ def counted(association: Association, year: int, today: date) -> Year:
     group, first, after = association.group, date(year, 1, 1), date(year + 1, 1, 1)
     last = min(date(year, 12, 31), today)
     held = Occasion.objects.filter(
-        activity__group=group, starts_at__gte=midnight(first), starts_at__lt=midnight(after), cancelled=False
+        activity__group=group, starts_at__gte=start_of_day(first), starts_at__lt=start_of_day(after), cancelled=False
     ).exclude(rolled_at=None)
     occasions = list(held.annotate(helped=Count("presences", filter=Q(presences__helped=True))))
     belonged = Membership.objects.filter(group=group, starts_on__lte=last)

@@ -16,8 +16,8 @@ from django.urls import reverse
 from mulin.apps.culture.models import Occasion
 from mulin.apps.culture.rules import kinds
 from mulin.core.calendar_feed import FeedEvent
-from mulin.core.language import title
-from mulin.core.records.days import local_day
+from mulin.core.language import choose_localized_name
+from mulin.core.records.days import to_local_date
 
 
 class Dated(NamedTuple):
@@ -40,7 +40,7 @@ class Dated(NamedTuple):
     @property
     def where(self) -> str:
         """Return the room and spot in the visitor's language."""
-        return f"{title(*self.room)} {self.spot}".strip()
+        return f"{choose_localized_name(*self.room)} {self.spot}".strip()
 
 
 def _near(within: str) -> Q:
@@ -65,7 +65,7 @@ def between(first: datetime, last: datetime, *, now: datetime, within: str = "")
     found, months = [], dict[str, list[Dated]]()
     for one in _dated(_near(within) & Q(activity__parent=None, starts_at__gte=first, starts_at__lt=last)):
         if one.kind.regular:
-            day = local_day(one.starts)
+            day = to_local_date(one.starts)
             months.setdefault(f"{one.number}-{day.year}-{day.month}", []).append(one)
         else:
             found.append(one)

@@ -13,7 +13,7 @@ from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Day
 from mulin.engines import sample
 
@@ -36,7 +36,7 @@ def losses(people: Iterable[int] | QuerySet[Any, Any]) -> dict[int, int]:
     away = SignUp.objects.filter(person__in=lost.values("person"), occasion=None, state=State.IN, excused="")
     away = away.filter(~Exists(came), ~Exists(dates.filter(rolled_at=None)), Exists(dates.filter(came__gt=0)))
     last = Subquery(dates.order_by("-ends_at").values("ends_at")[:1])
-    since = {person: local_day(at) for person, at in away.values_list("person").annotate(at=Max(last))}
+    since = {person: to_local_date(at) for person, at in away.values_list("person").annotate(at=Max(last))}
     days = lost.values_list("person", "activity__closed_on").distinct().annotate(n=Count("activity", distinct=True))
     found = Counter[int]()
     for person, day, times in days:
@@ -108,7 +108,7 @@ def _with_names(rows: QuerySet[SignUp], viewer: Viewer) -> list[Party]:
 
     Whoever may read a party's first person may also read its typed names, having written or been told them.
     """
-    seen = gate.visible(SignUp.objects.filter(pk=OuterRef("pk")), viewer, "read")
+    seen = gate.filter_visible(SignUp.objects.filter(pk=OuterRef("pk")), viewer, "read")
     found = rows.select_related("person", "occasion", "activity__thread").annotate(seen=Exists(seen)).order_by("pk")
     return [
         Party(

@@ -12,8 +12,8 @@ from mulin import canon
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.apps.culture.rules import kinds
 from mulin.core.people.models import Person, Proof
-from mulin.core.places.normal import name_key
-from mulin.core.records.days import local_day
+from mulin.core.places.normal import build_name_key
+from mulin.core.records.days import to_local_date
 
 THERE, AWAY, EXCUSED = "1", "0", "2"  # the keys that are typed
 
@@ -23,7 +23,7 @@ def key(row: SignUp | Presence) -> str:
     if row.person:
         return row.person.uuid.hex
     listed = row if isinstance(row, SignUp) else row.sign_up
-    return listed.uuid.hex if listed else name_key(row.name).encode().hex()
+    return listed.uuid.hex if listed else build_name_key(row.name).encode().hex()
 
 
 def version(occasion: Occasion) -> str:
@@ -70,7 +70,7 @@ class Line:
 
 def _regulars(activity: Activity, occasion: Occasion) -> QuerySet[Person]:
     """Return the people who attended earlier dates, and the members of a group that meets regularly."""
-    day = local_day(occasion.starts_at)
+    day = to_local_date(occasion.starts_at)
     earlier = Presence.objects.filter(occasion__activity=activity, occasion__starts_at__lt=occasion.starts_at)
     known = Q(pk__in=earlier.filter(helped=False).values("person"))
     if activity.group and activity.traits.regular and not activity.traits.earns:

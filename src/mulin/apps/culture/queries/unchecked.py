@@ -16,7 +16,7 @@ from mulin.apps.culture.rules.unchecked import compute_limit
 from mulin.core.gate import Viewer
 from mulin.core.people import phone
 from mulin.core.people.models import Person
-from mulin.core.people.pasted_lines import match_parties
+from mulin.core.people.pasted_lines import match_signups_to_residents
 from mulin.core.typed.parties import Party
 
 State = SignUp.State
@@ -79,16 +79,18 @@ def propose_residents(rows: Sequence[SignUp], within: str, viewer: Viewer) -> li
 
     Name and address alone are not a clear match, because any neighbour knows both.
     """
-    typed = [Party((row.who,), row.door, phone.digits(row.person.phone if row.person else "")) for row in rows]
+    typed = [
+        Party((row.who,), row.door, phone.extract_phone_digits(row.person.phone if row.person else "")) for row in rows
+    ]
     proposals, seen = [], set()
-    for row, party, match in zip(rows, typed, match_parties(typed, within, viewer), strict=True):
+    for row, party, match in zip(rows, typed, match_signups_to_residents(typed, within, viewer), strict=True):
         clear, remark = match.resident, match.question
         if row.person and row.is_resident:  # merged on her record meanwhile
             proposals.append(Proposal(row, row.person, (row.person,), ""))
             continue
         if clear and not clear.phone:
             clear, remark = None, _("姓名和门牌对得上，档案里没有电话。")
-        elif clear and phone.digits(clear.phone) != party.phone:
+        elif clear and phone.extract_phone_digits(clear.phone) != party.phone:
             clear, remark = None, _("电话和档案里的不一样。")
         elif not match.candidates:
             remark = _("居民档案里没有这个人。")

@@ -8,7 +8,7 @@ import re
 
 from django.utils.translation import gettext as _
 
-from mulin.core.refusals import Refusal, need
+from mulin.core.refusals import Refusal, require
 
 LARGEST = 2**20
 _TIME = r"(?:([0-9]{1,2}):)?([0-5]?[0-9]):([0-5][0-9])[,.]([0-9]{1,3})"
@@ -36,7 +36,7 @@ def webvtt(data: bytes) -> str:
     >>> webvtt("1\\n00:00:01,5 --> 00:00:03,000\\n<i>大家好</i>\\n".encode("gbk")).split("\\n")
     ['WEBVTT', '', '00:00:01.500 --> 00:00:03.000', '大家好', '']
     """  # noqa: D301 - the doctest writes line ends
-    need(len(data) <= LARGEST, _("字幕文件太大了，最多 1 MB。"))
+    require(len(data) <= LARGEST, _("字幕文件太大了，最多 1 MB。"))
     lines = [line.strip() for line in _decoded(data).splitlines()]
     cues: list[list[str]] = []
     inside = False
@@ -56,5 +56,5 @@ def webvtt(data: bytes) -> str:
             inside = False
         elif inside and (words := html.unescape(_MARKUP.sub("", line)).strip()):
             cues[-1].append(html.escape(words, quote=False))
-    need(cues, _("这个文件里没有字幕。请选 SRT 或 VTT 文件。"))
+    require(cues, _("这个文件里没有字幕。请选 SRT 或 VTT 文件。"))
     return "\n\n".join(["WEBVTT", *("\n".join(cue) for cue in cues)]) + "\n"

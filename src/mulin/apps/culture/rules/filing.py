@@ -11,8 +11,8 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.core import costs, typed
-from mulin.core.refusals import Refusal, need
-from mulin.core.retelling import retold
+from mulin.core.refusals import Refusal, require
+from mulin.core.retelling import translate_stored_text
 
 IDEA, FILED, REGISTERED, ASLEEP, CLOSED = "idea", "filed", "registered", "asleep", "closed"
 ACTIVE = (FILED, REGISTERED)
@@ -37,7 +37,7 @@ def fold(verbs: Iterable[str]) -> str:
     state = before = ""
     for verb in verbs:
         if verb in STEPS:
-            need(state in STEPS[verb], _("这个社团现在不能这样办，可能别人刚处理过。请看一看它现在的样子。"))
+            require(state in STEPS[verb], _("这个社团现在不能这样办，可能别人刚处理过。请看一看它现在的样子。"))
             state, before = STEPS[verb][state] or before, state
     return state
 
@@ -55,7 +55,7 @@ class Terms:
     @property
     def named(self) -> list[str]:
         """Return the required documents, with the default ones translated into the visitor's language."""
-        return [retold(paper) for paper in self.papers]
+        return [translate_stored_text(paper) for paper in self.papers]
 
 
 # Until a sub-district enters its own. Their words stand in the register, so they are Chinese.
@@ -96,11 +96,11 @@ def need_met(terms: Terms, *, members: int, fen: int, papers: Collection[str]) -
     if members < terms.members:
         lacks.append(_("成员要有 %(least)s 人，名单上现在是 %(n)s 人。") % {"least": terms.members, "n": members})
     if fen < terms.fen:
-        lacks.append(_("活动资金要有 %(least)s。") % {"least": costs.said(terms.fen)})
+        lacks.append(_("活动资金要有 %(least)s。") % {"least": costs.format_amount(terms.fen)})
     if missing := [paper for paper in terms.papers if paper not in papers]:
-        lacks.append(_("还缺材料：%(papers)s。") % {"papers": _("、").join(map(retold, missing))})
+        lacks.append(_("还缺材料：%(papers)s。") % {"papers": _("、").join(map(translate_stored_text, missing))})
     if lacks:
-        raise Refusal(" ".join([*lacks, _("依据：%(source)s。") % {"source": retold(terms.source)}]))
+        raise Refusal(" ".join([*lacks, _("依据：%(source)s。") % {"source": translate_stored_text(terms.source)}]))
 
 
 NEIGHBOURS = "neighbours"
@@ -119,7 +119,7 @@ _NO_CLUB = re.compile(r"(居委会?|村委会?|业委会|[居村]民委员会|�
 
 def need_neighbours(founders: str, name: str) -> None:
     """Refuse a committee or business as an association, judged by its founders and the end of its name."""
-    need(founders == NEIGHBOURS and not _NO_CLUB.search(typed.plain(name).strip()), EXCLUDED)
+    require(founders == NEIGHBOURS and not _NO_CLUB.search(typed.normalize_input(name).strip()), EXCLUDED)
 
 
 _SIGNS = "0123456789ABCDEFGHJKLMNPQRTUWXY"
@@ -127,10 +127,10 @@ _SIGNS = "0123456789ABCDEFGHJKLMNPQRTUWXY"
 
 def credit_code(text: str) -> str:
     """Normalise and validate a social organisation's unified social credit code (GB 32100-2015)."""
-    code = re.sub(r"[\s-]", "", typed.plain(text)).upper()
-    need(re.fullmatch(f"[{_SIGNS}]{{18}}", code), _("统一社会信用代码是 18 位数字和字母，里面没有 I、O、S、V、Z。"))
-    need(code[-1] == check_sign(code[:-1]), _("这个代码抄错了一位，请对着登记证书再看一遍。"))
-    need(code[0] == "5", _("这不是民政部门发的代码。社会组织的代码是 5 开头的，公司是 9 开头的。"))
+    code = re.sub(r"[\s-]", "", typed.normalize_input(text)).upper()
+    require(re.fullmatch(f"[{_SIGNS}]{{18}}", code), _("统一社会信用代码是 18 位数字和字母，里面没有 I、O、S、V、Z。"))
+    require(code[-1] == check_sign(code[:-1]), _("这个代码抄错了一位，请对着登记证书再看一遍。"))
+    require(code[0] == "5", _("这不是民政部门发的代码。社会组织的代码是 5 开头的，公司是 9 开头的。"))
     return code
 
 

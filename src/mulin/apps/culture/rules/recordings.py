@@ -7,11 +7,11 @@ from mulin.core.media_files import (
     OTHER,
     PLAYABLE,
     Broken,
-    Tracks,
-    blank_metadata,
-    byte_range,
-    container,
-    tracks,
+    Mp4Codecs,
+    blank_mp4_metadata,
+    detect_container_format,
+    parse_range_header,
+    read_mp4_codecs,
 )
 
 __all__ = [
@@ -21,9 +21,9 @@ __all__ = [
     "OTHER",
     "PLAYABLE",
     "Broken",
-    "Tracks",
-    "blank_metadata",
-    "byte_range",
-    "container",
-    "tracks",
+    "Mp4Codecs",
+    "blank_mp4_metadata",
+    "detect_container_format",
+    "parse_range_header",
+    "read_mp4_codecs",
 ]

@@ -7,8 +7,8 @@ from datetime import datetime, timedelta
 
 from django.utils.translation import gettext as _
 
-from mulin.core.records.days import local_day, midnight
-from mulin.core.refusals import need
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.refusals import require
 
 USUAL_WORDS = "远亲不如近邻"
 LONGEST = 40
@@ -17,7 +17,7 @@ LARGEST_PARTY = 8
 
 def usual_end(first: datetime, now: datetime) -> datetime | None:
     """Return 17:00 three, two or one days before the first date, the earliest still six hours away, or None."""
-    ends = (midnight(local_day(first) - timedelta(days=days)) + timedelta(hours=17) for days in (3, 2, 1))
+    ends = (start_of_day(to_local_date(first) - timedelta(days=days)) + timedelta(hours=17) for days in (3, 2, 1))
     return next((end for end in ends if end >= now + timedelta(hours=6)), None)
 
 
@@ -28,6 +28,6 @@ def sentence(typed: str) -> str:
     ('活到老学到老2026', '远亲不如近邻')
     """
     kept = "".join(sign for sign in unicodedata.normalize("NFKC", typed) if sign.isalnum())
-    need(kept or not typed.strip(), _("抽签用的话里要有字。"))
-    need(len(kept) <= LONGEST, _("最多 %(most)s 个字，现在有 %(now)s 个。") % {"most": LONGEST, "now": len(kept)})
+    require(kept or not typed.strip(), _("抽签用的话里要有字。"))
+    require(len(kept) <= LONGEST, _("最多 %(most)s 个字，现在有 %(now)s 个。") % {"most": LONGEST, "now": len(kept)})
     return kept or USUAL_WORDS

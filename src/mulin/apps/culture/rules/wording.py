@@ -7,8 +7,8 @@ from datetime import date, datetime
 from django.utils import dateformat
 from django.utils.translation import gettext as _
 
-from mulin.core.language import in_english, short_day
-from mulin.core.records.days import ZONE, local_day
+from mulin.core.language import format_short_date, is_english_active
+from mulin.core.records.days import ZONE, to_local_date
 
 
 def hours(starts: datetime, ends: datetime) -> str:
@@ -18,12 +18,12 @@ def hours(starts: datetime, ends: datetime) -> str:
 
 def weekday(day: date) -> str:
     """Format a date with its weekday, such as 11月24日 星期二."""
-    return f"{short_day(day)} {dateformat.format(day, 'l')}"
+    return f"{format_short_date(day)} {dateformat.format(day, 'l')}"
 
 
 def moment(at: datetime) -> str:
     """Format a date and time with the weekday, such as 11月24日 星期二 17:00."""
-    return f"{weekday(local_day(at))} {at.astimezone(ZONE):%H:%M}"
+    return f"{weekday(to_local_date(at))} {at.astimezone(ZONE):%H:%M}"
 
 
 def signing(title: str, places: int | None, closes_at: datetime | None, now: datetime) -> str:
@@ -38,12 +38,12 @@ def signing(title: str, places: int | None, closes_at: datetime | None, now: dat
 
 def span(starts: datetime, ends: datetime) -> str:
     """Format an occasion's day and hours, such as 11月24日 星期二 09:00–11:00."""
-    return f"{weekday(local_day(starts))} {hours(starts, ends)}"
+    return f"{weekday(to_local_date(starts))} {hours(starts, ends)}"
 
 
 def long_day(day: date) -> str:
     """Format a date with its year, for documents that are kept."""
-    return dateformat.format(day, "j F Y" if in_english() else "Y年n月j日")
+    return dateformat.format(day, "j F Y" if is_english_active() else "Y年n月j日")
 
 
 def length(minutes: int) -> str:

@@ -32,17 +32,17 @@ from mulin.apps.culture.rules.money import KINDS as MONEY
 from mulin.apps.culture.views import cardless
 from mulin.apps.culture.views.steps import Offer, Steps
 from mulin.core import gate
-from mulin.core.exports import NOBODY, as_download
-from mulin.core.gate import PASSER_BY, Viewer
-from mulin.core.groups.queries import run_by
-from mulin.core.pages import Request, page
+from mulin.core.exports import NOBODY, mark_as_download
+from mulin.core.gate import ANONYMOUS, Viewer
+from mulin.core.groups.queries import list_groups_managed_by
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
-from mulin.core.places.queries import communities, duty_phone
+from mulin.core.places.queries import choose_duty_phone, list_communities
 from mulin.core.records import money
-from mulin.core.records.days import local_day
-from mulin.core.records.fragment_cache import built
-from mulin.core.records.queries import as_of
-from mulin.core.submit import press, status
+from mulin.core.records.days import to_local_date
+from mulin.core.records.fragment_cache import get_cached_fragment
+from mulin.core.records.queries import pin_register_head
+from mulin.core.submit import get_form_status_code, refusal_as_message
 from mulin.engines import sample
 from mulin.engines.sample.lots import SCRIPT
 
@@ -55,7 +55,7 @@ OFFERS: dict[str, Offer] = {
 
 def _listing(request: Request) -> dict[str, Any]:
     """Return the context for one page of activities, with its filters."""
-    asked, places = request.GET, list(communities())
+    asked, places = request.GET, list(list_communities())
     rows = activities.listed(request.viewer, timezone.now(), over=bool(asked.get("over")))
     place = next((one for one in places if one.path == asked.get("place")), None)
     kind = asked.get("kind", "") if asked.get("kind") in kinds.KINDS else ""
@@ -66,7 +66,7 @@ def _listing(request: Request) -> dict[str, Any]:
     return {"page": shown, "places": places, "place": place, "kinds": kinds.choices(), "kind": kind}
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def every(request: Request) -> HttpResponse:
     """List the activities; a signed-in resident first sees her own sign-ups and a link to those she runs."""
     viewer, now = request.viewer, timezone.now()
@@ -74,7 +74,10 @@ def every(request: Request) -> HttpResponse:
     if viewer.person:
         context["hers"] = lists.hers(viewer, now)[:ROWS]
     if (viewer.person or viewer.groups) and not viewer.grants:
-        context["runs"] = run_by(viewer, local_day(now)).exists() or policies.run(viewer, local_day(now)).exists()
+        context["runs"] = (
+            list_groups_managed_by(viewer, to_local_date(now)).exists()
+            or policies.run(viewer, to_local_date(now)).exists()
+        )
     return render(request, "culture/activities.html", context)
 
 
@@ -82,7 +85,7 @@ def _button(request: Request, file: File) -> HttpResponse:
     """Handle a button that accepts an offered place, cancels a sign-up or requests a certificate."""
     viewer, do, code = request.viewer, request.POST["do"], read_code(request.POST.get("code", ""))
     how: dict[str, Any] = {"number": file.row.number, "by": viewer, "now": file.now}
-    with press(request):
+    with refusal_as_message(request):
         if do == "accept":
             signing.accept(code=code, **how)
             messages.success(request, _("名额定下了。"))
@@ -114,15 +117,15 @@ def _draw(row: Activity) -> dict[str, Any]:
 def _beside(file: File) -> SafeString:
     row = file.row
     # Filtered as for an anonymous visitor, because this HTML is cached and shown to everybody.
-    lessons = gate.visible(row.lessons.select_related("thread").defer("text", "captions"), PASSER_BY, "list")
+    lessons = gate.filter_visible(row.lessons.select_related("thread").defer("text", "captions"), ANONYMOUS, "list")
     context = {
         "file": file,
         "row": row,
         "days": by_day(file.coming[:MOST_DATES]),
         "past": by_day(file.past[-MOST_DATES:]),
         "lessons": lessons.order_by("published_at") if row.traits.learning else [],
-        "real": money.table(file.money, MONEY),
-        "planned": money.table(file.money, MONEY, planned=True),
+        "real": money.build_money_table(file.money, MONEY),
+        "planned": money.build_money_table(file.money, MONEY, planned=True),
     }
     return render_to_string("culture/activity_beside.html", context)
 
@@ -133,14 +136,14 @@ def _learnt(file: File, viewer: Viewer) -> bool:
     return Presence.objects.filter(occasion__activity=file.row, person__uuid=viewer.person, helped=False).exists()
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def activity(request: Request, number: str) -> HttpResponse:
     """Show an activity's public page: dates, sign-up forms, the draw, helpers wanted, money and outcome."""
     viewer, now = request.viewer, timezone.now()
     file = activities.read(number, viewer, now)
     if request.POST.get("do") in ("accept", "give_back", "certify"):
         return _button(request, file)
-    row, runs = file.row, policies.runs(viewer, file.row, local_day(now))
+    row, runs = file.row, policies.runs(viewer, file.row, to_local_date(now))
     steps, writes = Steps(request, file, OFFERS, runs=runs), runs or viewer.can_somewhere(policies.VERB)
     if request.method == "POST" and not (writes or viewer.person):
         raise Http404
@@ -159,14 +162,16 @@ def activity(request: Request, number: str) -> HttpResponse:
         for party in parties
         for one in party.active
     )
-    with as_of(vars(row)["head"]):
-        beside = built(f"activity.{number}.{local_day(now)}.{file.open}.{file.next is None}", partial(_beside, file))
+    with pin_register_head(vars(row)["head"]):
+        beside = get_cached_fragment(
+            f"activity.{number}.{to_local_date(now)}.{file.open}.{file.next is None}", partial(_beside, file)
+        )
     context = {
         "file": file,
         "row": row,
         "runs": runs,
         "writes": writes,
-        "ring": duty_phone(row.place) if row.place.phone else "",
+        "ring": choose_duty_phone(row.place) if row.place.phone else "",
         "beside": beside,
         "room_closed": has_closed_room(file),
         "parties": parties,
@@ -186,10 +191,10 @@ def activity(request: Request, number: str) -> HttpResponse:
         context["takes_names"] = file.open and (row.traits.signs_up or file.wants_helpers)
         context["join"] = context["sums"] and cardless.build_offer(request, file, helping=False)
         context["join_shift"] = file.gaps and cardless.build_offer(request, file, helping=True)
-    return render(request, "culture/activity.html", context, status=status(request))
+    return render(request, "culture/activity.html", context, status=get_form_status_code(request))
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def draw_file(request: Request, number: str, what: str) -> HttpResponse:
     """Download the data of an activity's draw, or the script that recomputes the draw from it."""
     row = activities.read(number, request.viewer, timezone.now()).row
@@ -200,4 +205,6 @@ def draw_file(request: Request, number: str, what: str) -> HttpResponse:
         if what == "py"
         else f"{row.words}\n{row.day_code}\n{row.drawn_for}\n{sample.list_text(lists.tickets(row))}\n"
     )
-    return as_download(HttpResponse(text, content_type="text/plain; charset=utf-8"), f"draw.{what}", discloses=NOBODY)
+    return mark_as_download(
+        HttpResponse(text, content_type="text/plain; charset=utf-8"), f"draw.{what}", discloses=NOBODY
+    )

@@ -23,10 +23,10 @@ from mulin.apps.culture.queries.activities import File
 from mulin.apps.culture.rules import wording
 from mulin.apps.culture.rules.codes import read_code
 from mulin.core.access import limits
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import duty_phone
-from mulin.core.refusals import need
-from mulin.core.submit import press, status, submit
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import choose_duty_phone
+from mulin.core.refusals import require
+from mulin.core.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
 COOKIE, KEPT_FOR, MOST_KEPT = "sign_up_receipts", timedelta(days=180), 8
 HOUR = timedelta(hours=1)
@@ -70,24 +70,24 @@ def _serve_form(request: Request, number: str, *, helping: bool) -> HttpResponse
         return redirect("culture:activity", number)
     offer = build_offer(request, file, *([request.POST] if sent else []), helping=helping)
     if (form := offer["form"]).is_valid():
-        with submit(form):
-            allowed = limits.hit(
-                f"join:{limits.address_of(request)}", limit=SIGN_UPS_AN_HOUR, window=HOUR, now=file.now
+        with refusal_as_form_error(form):
+            allowed = limits.consume_attempt(
+                f"join:{limits.get_client_ip(request)}", limit=SIGN_UPS_AN_HOUR, window=HOUR, now=file.now
             )
-            need(allowed, _("这个网络上报名的太多了。请过一个小时再报，或者给社区打电话。"))
+            require(allowed, _("这个网络上报名的太多了。请过一个小时再报，或者给社区打电话。"))
             said = {"number": number} | form.arguments()
             receipt = cardless.sign_up(by=request.viewer, now=file.now, **said)
             return _show_kept(request, said["number"], [receipt, *read_kept(request, said["number"])])
-    return render(request, "culture/join.html", {"row": file.row, "offer": offer}, status=status(request))
+    return render(request, "culture/join.html", {"row": file.row, "offer": offer}, status=get_form_status_code(request))
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def join(request: Request, number: str) -> HttpResponse:
     """Handle a sign-up without a card, showing the form again with its input if it is refused."""
     return _serve_form(request, number, helping=False)
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def join_shift(request: Request, number: str) -> HttpResponse:
     """Handle a sign-up without a card for a shift of an activity or of one of its parts."""
     return _serve_form(request, number, helping=True)
@@ -98,17 +98,17 @@ def _open_receipt(request: Request, file: File, typed: dict[str, str]) -> Receip
 
     Every wrong pair gets the same answer, so that nobody learns which codes have a receipt.
     """
-    number, address = file.row.number, limits.address_of(request)
+    number, address = file.row.number, limits.get_client_ip(request)
     secret = canon.read_code(typed["secret"])
     receipt = Receipt(read_code(typed["code"]), f"{secret[:4]}-{secret[4:]}")
     buckets = {f"receipt:{address} {number} {receipt.code}": TRIES, f"receipt-from:{address}": TRIES_OF_A_HALL}
     for bucket, limit in buckets.items():
-        allowed = limits.hit(bucket, limit=limit, window=HOUR, now=file.now)
-        need(allowed, _("试的次数太多了。请过一个小时再试，或者给社区打电话。"))
-    need(cardless.find_by_receipt(number, receipt), _("报名号和口令对不上。请照着回执再输一遍，或者给社区打电话。"))
+        allowed = limits.consume_attempt(bucket, limit=limit, window=HOUR, now=file.now)
+        require(allowed, _("试的次数太多了。请过一个小时再试，或者给社区打电话。"))
+    require(cardless.find_by_receipt(number, receipt), _("报名号和口令对不上。请照着回执再输一遍，或者给社区打电话。"))
     for bucket in buckets:
         # Only wrong attempts count towards the limit.
-        limits.give_back(bucket)
+        limits.refund_attempt(bucket)
     return receipt
 
 
@@ -119,14 +119,14 @@ def _press_button(request: Request, file: File, kept: list[Receipt]) -> HttpResp
     chosen = next((one for one in kept if one.code == request.POST.get("code")), None)
     if chosen is None or do not in ("accept", "give_back"):
         raise Http404
-    with press(request):
+    with refusal_as_message(request):
         action = cardless.accept if do == "accept" else cardless.give_back
         action(number=number, receipt=chosen, by=request.viewer, now=file.now)
         messages.success(request, _("名额定下了。") if do == "accept" else _("退掉了，谢谢您说一声。"))
     return redirect("culture:receipt", number)
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def receipt(request: Request, number: str) -> HttpResponse:
     """Show the receipts that this browser keeps, and open another by its code and secret."""
     file, kept = activities.read(number, request.viewer, timezone.now()), read_kept(request, number)
@@ -134,7 +134,7 @@ def receipt(request: Request, number: str) -> HttpResponse:
         return _press_button(request, file, kept)
     form = ReceiptForm(request.POST if request.method == "POST" else None)
     if form.is_valid():
-        with submit(form):
+        with refusal_as_form_error(form):
             return _show_kept(request, number, [_open_receipt(request, file, form.cleaned_data), *kept])
     receipts = []
     for one in kept:
@@ -143,9 +143,9 @@ def receipt(request: Request, number: str) -> HttpResponse:
             coming = date is not None and not date.cancelled and date.ends_at > file.now
             running = coming and not row.has_ended
             receipts.append({"row": row, "secret": one.secret, "date": date, "coming": coming, "running": running})
-    ring = duty_phone(file.row.place) if file.row.place.phone else ""
+    ring = choose_duty_phone(file.row.place) if file.row.place.phone else ""
     context = {"file": file, "row": file.row, "receipts": receipts, "form": form, "ring": ring}
-    response = render(request, "culture/receipt.html", context, status=status(request))
+    response = render(request, "culture/receipt.html", context, status=get_form_status_code(request))
     # The page shows the receipts' secrets.
     add_never_cache_headers(response)
     return response

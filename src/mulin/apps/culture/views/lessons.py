@@ -20,12 +20,12 @@ from django.utils.translation import gettext as _
 from mulin.apps.culture import films
 from mulin.apps.culture.actions.lessons import WRITE
 from mulin.apps.culture.models import Lesson
-from mulin.apps.culture.rules.recordings import byte_range
+from mulin.apps.culture.rules.recordings import parse_range_header
 from mulin.core import gate, storage
 from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, page
-from mulin.core.pdf_response import as_pdf
-from mulin.core.places.queries import duty_phone, street
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.pdf_response import render_pdf_response
+from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.engines.typeset import Heading, LargePrint, Paragraph
 
 ROWS = 20
@@ -37,13 +37,15 @@ _downloads = threading.BoundedSemaphore(1)  # whole files under way in this proc
 def found(request: Request, number: str, purpose: str = "read") -> Lesson:
     """Return the lesson with this number, or raise 404 if the viewer may not see it."""
     rows = Lesson.objects.select_related("thread", "place", "course__thread")
-    return gate.get(rows, request.viewer, purpose, thread__number=number)
+    return gate.get_visible_or_404(rows, request.viewer, purpose, thread__number=number)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def lessons(request: Request) -> HttpResponse:
     """List the published lessons, newest first, or those of one course in their order."""
-    rows = gate.visible(Lesson.objects.select_related("thread", "course").defer("captions"), request.viewer, "list")
+    rows = gate.filter_visible(
+        Lesson.objects.select_related("thread", "course").defer("captions"), request.viewer, "list"
+    )
     course = request.GET.get("course", "").replace("\x00", "")[:24]
     rows = (
         rows.filter(course__thread__number=course).order_by("pk") if course else rows.order_by("-published_at", "-pk")
@@ -67,7 +69,7 @@ def playing(row: Lesson, *, desk: bool = False) -> dict[str, Any]:
     }
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def lesson(request: Request, number: str) -> HttpResponse:
     """Show a published lesson."""
     return render(request, "culture/lesson.html", playing(found(request, number, "list")))
@@ -90,14 +92,14 @@ def _recording(request: Request, recording: str, kind: str) -> HttpResponse:
     size, name = films.get_size(recording), films.get_name(recording)
     if not size:
         raise Http404
-    asked = byte_range(size, request.headers.get("Range", ""))
+    asked = parse_range_header(size, request.headers.get("Range", ""))
     if asked is None:
         # A whole file occupies a thread until it is sent, so each process sends only one at a time.
         if not _downloads.acquire(blocking=False):
             busy = _("别人正在下载，请过几分钟再试。")
             return HttpResponse(busy, "text/plain; charset=utf-8", status=503, headers={"Retry-After": "120"})
         try:
-            file = _Download(storage.get_backend().open_stream(name))
+            file = _Download(storage.get_storage_backend().open_stream(name))
         except (OSError, storage.StorageUnavailable):
             _downloads.release()
             raise
@@ -106,7 +108,7 @@ def _recording(request: Request, recording: str, kind: str) -> HttpResponse:
     if not asked:
         return HttpResponse(status=416, headers={"Content-Range": f"bytes */{size}"})
     asked = asked[:SLICE]
-    data = storage.read(name, asked)
+    data = storage.read_file(name, asked)
     if data is None:
         raise Http404
     said = {
@@ -117,7 +119,7 @@ def _recording(request: Request, recording: str, kind: str) -> HttpResponse:
     return HttpResponse(data, kind, status=206, headers=said)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def file(request: Request, number: str, name: str) -> HttpResponse:
     """Serve a lesson's large-print PDF, captions or audio, and its video only to writers at its place."""
     row = found(request, number)
@@ -127,14 +129,18 @@ def file(request: Request, number: str, name: str) -> HttpResponse:
             title=row.title,
             blocks=[*([Paragraph(f"主讲：{row.teacher}")] if row.teacher else []), *blocks],
             community=row.place.title,
-            phone=duty_phone(row.place, street()),
+            phone=choose_duty_phone(row.place, find_subdistrict()),
             printed=timezone.localdate(),
             number=number,
             link=request.build_absolute_uri(reverse("culture:lesson", args=[number])),
         )
-        return as_pdf("large_print", sheet, file=number, place_path=row.place.path, discloses=NOBODY)
+        return render_pdf_response("large_print", sheet, file=number, place_path=row.place.path, discloses=NOBODY)
     if name == "captions" and row.captions:
         return HttpResponse(row.captions, "text/vtt; charset=utf-8")
-    if name not in TYPES or not getattr(row, name) or (name == "film" and not gate.may(request.viewer, WRITE, row)):
+    if (
+        name not in TYPES
+        or not getattr(row, name)
+        or (name == "film" and not gate.has_permission(request.viewer, WRITE, row))
+    ):
         raise Http404
     return _recording(request, getattr(row, name), TYPES[name])

@@ -18,10 +18,10 @@ from mulin.apps.culture.queries import activities, lists, rolls
 from mulin.apps.culture.rules.codes import read_code
 from mulin.core import gate
 from mulin.core.exports import NOBODY, Disclosure
-from mulin.core.pages import Request, page
-from mulin.core.pdf_response import as_pdf
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.pdf_response import render_pdf_response
 from mulin.core.people.models import Person, Proof
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.engines.typeset import Piece
 from mulin.engines.typeset.press import Name
 
@@ -38,7 +38,7 @@ def _frame(request: Request, number: str) -> Frame:
     return Frame(file, request.build_absolute_uri(reverse("culture:activity", args=[number])))
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def notice(request: Request, number: str, name: str) -> HttpResponse:
     """Download an activity's public poster: the notice, the list with its draw, or the account."""
     frame = _frame(request, number)
@@ -47,22 +47,24 @@ def notice(request: Request, number: str, name: str) -> HttpResponse:
     sheets = {"notice": wall.notice, "account": wall.account} | ({"list": wall.draw} if closed else {})
     if name not in sheets:
         raise Http404
-    return as_pdf("poster", sheets[name](frame), file=f"{name}-{number}", place_path=row.place_path, discloses=NOBODY)
+    return render_pdf_response(
+        "poster", sheets[name](frame), file=f"{name}-{number}", place_path=row.place_path, discloses=NOBODY
+    )
 
 
 def _named_pdf(
     name: str, row: Activity, kind: Name, made: Piece | Sequence[Piece], people: Iterable[Person | None]
 ) -> HttpResponse:
     discloses = Disclosure([person.uuid for person in people if person], "name", PURPOSES[name])
-    return as_pdf(kind, made, file=name, place_path=row.place_path, discloses=discloses)
+    return render_pdf_response(kind, made, file=name, place_path=row.place_path, discloses=discloses)
 
 
-@page(signed_in=True)
+@declare_page_access(signed_in=True)
 def paper(request: Request, number: str, name: str) -> HttpResponse:
     """Download a PDF that names people: a receipt (`code`), attendance sheet (`order`), roster or certificates."""
     frame, viewer = _frame(request, number), request.viewer
     row = frame.file.row
-    runs, to_pdf = policies.runs(viewer, row, local_day(frame.file.now)), partial(_named_pdf, name, row)
+    runs, to_pdf = policies.runs(viewer, row, to_local_date(frame.file.now)), partial(_named_pdf, name, row)
     if name == "slip":
         code = read_code(request.GET.get("code", ""))
         for party in lists.asked(row, viewer, code):
@@ -70,7 +72,7 @@ def paper(request: Request, number: str, name: str) -> HttpResponse:
                 return to_pdf("poster", names.slip(frame, party), [one.person for one in party.shown])
     elif name == "certificate":
         rows = Proof.objects.filter(thread=row.thread, person__merged_into=None).select_related("person").order_by("pk")
-        latest = {one.person_id: one for one in (rows if runs else gate.visible(rows, viewer, "print"))}
+        latest = {one.person_id: one for one in (rows if runs else gate.filter_visible(rows, viewer, "print"))}
         if latest:
             check = request.build_absolute_uri(reverse("timebank:proof"))
             made = [names.certificate(frame, one, check) for one in latest.values()]

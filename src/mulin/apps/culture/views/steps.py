@@ -12,7 +12,7 @@ from django.utils.functional import Promise
 from mulin.apps.culture.forms.step import Step
 from mulin.apps.culture.queries.activities import File
 from mulin.core.pages import Request
-from mulin.core.submit import submit
+from mulin.core.submit import refusal_as_form_error
 
 Offer = tuple[str | Promise, type[Step], Callable[..., Any]]  # what its button says, the form, the action
 
@@ -51,7 +51,7 @@ class Steps:
         self.bound = self._build_form(do, request.POST, request.FILES)
         form = self.bound.form
         if form.is_valid():
-            with submit(form):
+            with refusal_as_form_error(form):
                 how = {"number": self.file.row.number, "by": request.viewer, "now": self.file.now}
                 self.result = self.offers[do][2](**how | form.arguments())
                 return True

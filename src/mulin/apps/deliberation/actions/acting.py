@@ -17,9 +17,9 @@ from mulin.apps.deliberation.rules.state import Room
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
 from mulin.core.records.models import Thread
-from mulin.core.records.sealed import seal
+from mulin.core.records.sealed import store_sealed_text
 from mulin.core.records.transaction import FoldedTransaction
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 
 LONGEST_GIST, LONGEST_TEXT = 4000, 2000
 Row = TypeVar("Row", bound=Model)
@@ -44,11 +44,11 @@ class RoomTransaction(FoldedTransaction[Room]):
         stamped = {"act": self.act, "at": self.at.isoformat(), **payload}
         return super().apply_entry(verb, stamped, on_behalf_of=on_behalf_of)
 
-    def check_entry(self, entry: Line) -> Room:
+    def check_entry(self, entry: EntryData) -> Room:
         """Apply the room's rules."""
         return rules.step(self.state, self.outer.state, entry)
 
-    def project_entry(self, entry: Line, before: Room, /) -> None:
+    def project_entry(self, entry: EntryData, before: Room, /) -> None:
         """Update the room's rows."""
         self.outer.lines.append(entry)
         self.rows |= project(self.outer.meeting, before, self.state, self.rows)
@@ -57,7 +57,7 @@ class RoomTransaction(FoldedTransaction[Room]):
         """Store a text as an erasable row and return its reference for an entry, or None if the text is empty."""
         if not text:
             return None
-        row, named = seal(text)
+        row, named = store_sealed_text(text)
         self.rows[str(row.uuid)] = row
         return named
 

@@ -9,27 +9,27 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.actions.acting import room_transaction
 from mulin.apps.deliberation.models import Appraisal, Duty
-from mulin.core.access.queries import logins_of, works_for
-from mulin.core.events import CommitmentAppraised, publish
+from mulin.core.access.queries import list_employing_units, list_login_refs
+from mulin.core.events import CommitmentAppraised, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Attendance
-from mulin.core.meetings.queries.identity import logins_at
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import lines_of
+from mulin.core.meetings.queries.identity import list_logins_matching_seat
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 
 
 def _refuse_own_work(duty: Duty, seat: Attendance, by: Viewer) -> None:
     """Refuse if the appraiser or the recorder belongs to the duty's unit or reported the duty done."""
-    lines, owner = lines_of(duty.resolution.thread), str(duty.owner.uuid)
+    lines, owner = load_thread_entries(duty.resolution.thread), str(duty.owner.uuid)
     writers = {line.actor for line in lines if line.verb == "duty_done" and line.payload["duty"] == str(duty.uuid)}
     if owner in by.groups or by.ref in writers:
         raise Refusal(_("办这件事的单位不能评，也不能替人记评议。"))
-    since = local_day(duty.resolution.passed_at)
+    since = to_local_date(duty.resolution.passed_at)
     people = [seat.person] if seat.person else []
     comes_for = seat.office.group if seat.office else seat.unit
-    of_unit = comes_for == duty.owner or owner in works_for(people, since=since)
-    if of_unit or writers & (logins_of(people) | logins_at(seat)):
+    of_unit = comes_for == duty.owner or owner in list_employing_units(people, since=since)
+    if of_unit or writers & (list_login_refs(people) | list_logins_matching_seat(seat)):
         raise Refusal(_("这位在办这件事的单位做事，或者替单位记过答复，不参加评议。"))
 
 
@@ -69,7 +69,7 @@ def appraise(
             # The seat is read from the row just written; a refusal here rolls the entry back.
             _refuse_own_work(owed, judge, by)
             if owed.number:
-                publish(
+                publish_event(
                     CommitmentAppraised(
                         meeting=number,
                         number=owed.number,
@@ -80,7 +80,7 @@ def appraise(
                         by=by.ref,
                         groups=tuple(sorted(by.groups)),
                         at=now,
-                        logins=tuple(sorted(logins_at(judge))),
+                        logins=tuple(sorted(list_logins_matching_seat(judge))),
                     )
                 )
         return room.get_row(Appraisal, room.act)

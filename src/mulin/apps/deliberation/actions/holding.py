@@ -11,12 +11,12 @@ from mulin.apps.deliberation.models import Duty, Resolution, ResolvedMatter
 from mulin.apps.deliberation.rules import resolution as rules
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.places.permission import need_at
-from mulin.core.records.days import end_of
-from mulin.core.records.locking import locked_or_404
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.days import end_of_day
+from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Thread
 from mulin.core.records.transaction import FoldedTransaction, action_transaction
-from mulin.core.records.writing import Line, Writer
+from mulin.core.records.writing import EntryData, RegisterWriter
 
 
 @dataclass
@@ -30,7 +30,7 @@ class ResolutionTransaction(FoldedTransaction[rules.Resolution]):
         """Return the resolution's thread."""
         return self.row.thread
 
-    def check_entry(self, entry: Line) -> rules.Resolution:
+    def check_entry(self, entry: EntryData) -> rules.Resolution:
         """Apply the resolution's rules."""
         return rules.step(self.state, entry)
 
@@ -44,14 +44,14 @@ def resolution_transaction(
     Without `check_permission` the caller checks who may act.
     """
 
-    def lock(writer: Writer) -> ResolutionTransaction:
-        row = locked_or_404(Resolution, "thread", "meeting__thread", thread__number=number)
+    def lock(writer: RegisterWriter) -> ResolutionTransaction:
+        row = lock_row_or_404(Resolution, "thread", "meeting__thread", thread__number=number)
         state = rules.fold(writer.list_thread_entries(row.thread))
         assert state is not None  # noqa: S101  the row exists only behind its first entry
         return ResolutionTransaction(writer, state, row)
 
     def authorize(held: ResolutionTransaction) -> None:
-        need_at(by, "meeting.call", held.row.place_path)
+        require_permission_at(by, "meeting.call", held.row.place_path)
 
     check = authorize if check_permission else None
     with action_transaction(lock, check, by=by, now=now, key=key, default_result=number) as held:
@@ -103,7 +103,7 @@ def project(held: ResolutionTransaction) -> None:
         state=state.state,
         holder=first.name if first else "",
         holder_ref=str(first.uuid) if first else "",
-        due=end_of(left[0].due) if left and state.state == "in_force" else None,
+        due=end_of_day(left[0].due) if left and state.state == "in_force" else None,
     )
 
 

@@ -28,14 +28,14 @@ from mulin.apps.deliberation.models import (
 from mulin.apps.deliberation.rules.resolution import EXPLAINED
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import audience, rules
-from mulin.core.meetings.audience import Recipient, Topics, brief, quote
+from mulin.core.meetings.audience import AgendaTopics, Recipient, format_for_quoting, shorten_title
 from mulin.core.meetings.models import AgendaItem, Attendance
-from mulin.core.news import day
+from mulin.core.news import format_chinese_date
 from mulin.core.notifications import direct, personal
-from mulin.core.notifications.actions import PLAIN, Details, Draft
+from mulin.core.notifications.actions import NO_DETAILS, Addressee, MessageDetails
 from mulin.core.notifications.contacts import Contact
-from mulin.core.notifications.short_forms import Form, Short
-from mulin.core.records.days import end_of, local_day
+from mulin.core.notifications.short_forms import ShortMessage, TemplateKind
+from mulin.core.records.days import end_of_day, to_local_date
 
 APP = "deliberation"
 POSTED, DUE = "resolution.posted", "resolution.due"  # kinds of message that later steps overtake
@@ -48,9 +48,9 @@ _ITEMS = AgendaItem.objects.values_list(
 def _seated(seat: Attendance, place_path: str) -> Iterator[Recipient]:
     """Yield the recipient for a seat: its person, or else the unit it represents."""
     if seat.person:
-        yield Recipient(direct.to_person(seat.person))
+        yield Recipient(direct.build_person_addressee(seat.person))
     elif unit := seat.office.group if seat.office else seat.unit:
-        yield Recipient(direct.to_unit(unit, place_path))
+        yield Recipient(direct.build_unit_addressee(unit, place_path))
 
 
 def objection_number(row: ResolutionObjection) -> str:
@@ -60,8 +60,8 @@ def objection_number(row: ResolutionObjection) -> str:
 
 def _objector(row: ResolutionObjection) -> Recipient:
     if row.person:
-        return Recipient(direct.to_person(row.person))
-    return Recipient(Draft(objection_number(row), None, row.resolution.place_path, phone=bool(row.phone)), APP)
+        return Recipient(direct.build_person_addressee(row.person))
+    return Recipient(Addressee(objection_number(row), None, row.resolution.place_path, phone=bool(row.phone)), APP)
 
 
 def contacts(numbers: Iterable[str]) -> dict[str, Contact]:
@@ -73,7 +73,7 @@ def contacts(numbers: Iterable[str]) -> dict[str, Contact]:
     }
 
 
-def concerned(topics: Topics) -> Iterator[Recipient]:
+def concerned(topics: AgendaTopics) -> Iterator[Recipient]:
     """Yield everyone who spoke, moved, gave an opinion, objected or holds a duty on these topics, at any meeting."""
     items = _taken_up(topics)
     motions = _on(items, Motion, "pk", "mover", "seconder")
@@ -87,13 +87,13 @@ def concerned(topics: Topics) -> Iterator[Recipient]:
         for duty in (
             Duty.objects.filter(resolved | Q(number__in=topics.numbers)).prefetch_related("owner").order_by("pk")
         ):
-            yield Recipient(direct.to_unit(duty.owner, topics.place_path))
+            yield Recipient(direct.build_unit_addressee(duty.owner, topics.place_path))
     if motions:
         objections = ResolutionObjection.objects.filter(resolved).select_related("person", "resolution__thread")
         yield from map(_objector, objections.order_by("pk"))
 
 
-def _taken_up(topics: Topics) -> set[tuple[int, int]]:
+def _taken_up(topics: AgendaTopics) -> set[tuple[int, int]]:
     """Return (meeting, order) of these agenda items and others on the same matters, if anybody attended."""
     rows = list(_ITEMS.filter(about__in=topics.numbers)) if topics.numbers else []
     if rest := set(topics.items) - {row[:2] for row in rows}:
@@ -110,7 +110,12 @@ def _on(items: set[tuple[int, int]], model: type[Any], *columns: str) -> list[tu
 
 
 def _tell(
-    held: ResolutionTransaction, news: str, short: Short, *, on_matters: Iterable[str] = (), details: Details = PLAIN
+    held: ResolutionTransaction,
+    news: str,
+    short: ShortMessage,
+    *,
+    on_matters: Iterable[str] = (),
+    details: MessageDetails = NO_DETAILS,
 ) -> None:
     """Send news of a resolution to everyone concerned with its agenda item or its matters.
 
@@ -118,36 +123,51 @@ def _tell(
     there and are skipped.
     """
     row = held.row
-    state = rules.fold(held.writer.list_thread_entries(row.meeting.thread))
+    state = rules.fold_meeting_entries(held.writer.list_thread_entries(row.meeting.thread))
     assert state is not None  # noqa: S101  the row exists only behind its first entry
     numbers = [number for number in on_matters if number]
-    told = {one.key for one in audience.of(row.meeting, state, (), numbers) if one.follows_matter} if numbers else set()
-    everybody = audience.of(row.meeting, state, [row.motion.order], held.state.matters)
-    text = f"决议“{brief(row.text, 40)}”{news}"
-    details = replace(details, short=replace(short, title=short.title or brief(row.text, TITLE)))
+    told = (
+        {one.key for one in audience.list_meeting_recipients(row.meeting, state, (), numbers) if one.follows_matter}
+        if numbers
+        else set()
+    )
+    everybody = audience.list_meeting_recipients(row.meeting, state, [row.motion.order], held.state.matters)
+    text = f"决议“{shorten_title(row.text, 40)}”{news}"
+    details = replace(details, short=replace(short, title=short.title or shorten_title(row.text, TITLE)))
     others = [one for one in everybody if one.key not in told]
-    audience.tell(others, about=row.thread.number, text=text, now=held.writer.now, details=details)
+    audience.notify_recipients(others, about=row.thread.number, text=text, now=held.writer.now, details=details)
 
 
 def _duties(rows: Iterable[Duty]) -> str:
-    return "；".join(f"{one.owner.name}{day(one.due_on)}前{quote(one.what)}" for one in rows)
+    return "；".join(
+        f"{one.owner.name}{format_chinese_date(one.due_on)}前{format_for_quoting(one.what)}" for one in rows
+    )
 
 
 def _withdraw_waiting(held: ResolutionTransaction, *kinds: str) -> None:
     for kind in kinds:
-        personal.withdraw([held.row.thread.number], now=held.writer.now, kind=kind)
+        personal.withdraw_pending_notes([held.row.thread.number], now=held.writer.now, kind=kind)
 
 
 def announce_corrected_period(held: ResolutionTransaction, last: date) -> None:
     """Tell the people concerned the last day for objections after the day of posting was corrected."""
     _withdraw_waiting(held, POSTED)
-    where, ends = quote(held.state.posted_where), end_of(last)
+    where, ends = format_for_quoting(held.state.posted_where), end_of_day(last)
     if ends <= held.writer.now:
-        news, short = f"公示到{day(last)}，已经满了。", Short(f"决议公示到{day(last)}，已经满了")
+        news, short = (
+            f"公示到{format_chinese_date(last)}，已经满了。",
+            ShortMessage(f"决议公示到{format_chinese_date(last)}，已经满了"),
+        )
     else:
-        news = f"贴在{where}，公示到{day(last)}。有异议可以到窗口说、写条子，或者在网上提。"
-        short = Short(f"决议公示改到{day(last)}，可提异议", Form.ANSWER, event="可提异议", when=last, place=where)
-    details = Details(kind=POSTED, until=ends if ends > held.writer.now else None)
+        news = f"贴在{where}，公示到{format_chinese_date(last)}。有异议可以到窗口说、写条子，或者在网上提。"
+        short = ShortMessage(
+            f"决议公示改到{format_chinese_date(last)}，可提异议",
+            TemplateKind.ANSWER,
+            event="可提异议",
+            when=last,
+            place=where,
+        )
+    details = MessageDetails(kind=POSTED, until=ends if ends > held.writer.now else None)
     _tell(held, f"张贴的日子更正了：{news}", short, details=details)
 
 
@@ -155,10 +175,16 @@ def posted(held: ResolutionTransaction) -> None:
     """Notify the people concerned that a resolution is posted and open to objections."""
     state = held.state
     assert state.posted_until is not None  # noqa: S101  it was just posted
-    news = f"决议公示到{day(state.posted_until)}，可提异议"
-    short = Short(news, Form.ANSWER, event="可提异议", when=state.posted_until, place=quote(state.posted_where))
-    where = f"贴在{quote(state.posted_where)}，公示到{day(state.posted_until)}。"
-    details = Details(kind=POSTED, until=end_of(state.posted_until))
+    news = f"决议公示到{format_chinese_date(state.posted_until)}，可提异议"
+    short = ShortMessage(
+        news,
+        TemplateKind.ANSWER,
+        event="可提异议",
+        when=state.posted_until,
+        place=format_for_quoting(state.posted_where),
+    )
+    where = f"贴在{format_for_quoting(state.posted_where)}，公示到{format_chinese_date(state.posted_until)}。"
+    details = MessageDetails(kind=POSTED, until=end_of_day(state.posted_until))
     _tell(held, f"{where}有异议可以到窗口说、写条子，或者在网上提。", short, details=details)
 
 
@@ -168,24 +194,29 @@ def in_force(held: ResolutionTransaction) -> None:
     numbers = {duty.number for duty in held.state.duties.values()}
     duties = _duties(held.row.duties.select_related("owner").order_by("due_on", "pk"))
     _tell(
-        held, f"生效了：{duties}。", Short("决议生效了", note=duties), on_matters=numbers if len(numbers) == 1 else ()
+        held,
+        f"生效了：{duties}。",
+        ShortMessage("决议生效了", note=duties),
+        on_matters=numbers if len(numbers) == 1 else (),
     )
 
 
 def done(held: ResolutionTransaction, name: str, how: str = "") -> None:
     """Notify the people concerned that a duty of a resolution is done."""
-    duty, today = held.state.duties[name], local_day(held.writer.now)
+    duty, today = held.state.duties[name], to_local_date(held.writer.now)
     if not any(one.due <= today for one in held.state.left):
         _withdraw_waiting(held, DUE)
-    short = Short("决议里的这一项办完了", title=brief(duty.what, TITLE), note=quote(how))
-    _tell(held, f"里的“{brief(duty.what)}”办完了。{quote(how)}", short, on_matters=[duty.number])
+    short = ShortMessage("决议里的这一项办完了", title=shorten_title(duty.what, TITLE), note=format_for_quoting(how))
+    _tell(held, f"里的“{shorten_title(duty.what)}”办完了。{format_for_quoting(how)}", short, on_matters=[duty.number])
 
 
 def explained(held: ResolutionTransaction, number: str) -> None:
     """Notify that a matter's open duties end undone: its unit explained why, and nobody objected."""
-    left = "；".join(brief(one.what, 30) for one in held.state.duties.values() if one.number == number and not one.done)
+    left = "；".join(
+        shorten_title(one.what, 30) for one in held.state.duties.values() if one.number == number and not one.done
+    )
     if left:
-        short = Short("决议里的这一项办不了", title=brief(left, TITLE), note=f"原因见{number}")
+        short = ShortMessage("决议里的这一项办不了", title=shorten_title(left, TITLE), note=f"原因见{number}")
         _tell(held, f"里的“{left}”办不了，原因写在 {number} 上。", short, on_matters=[number])
 
 
@@ -194,8 +225,8 @@ def revoked(held: ResolutionTransaction, on_matters: Iterable[str]) -> None:
     _withdraw_waiting(held, POSTED, DUE)
     _tell(
         held,
-        f"撤销了：{quote(held.state.why)}。",
-        Short("决议撤销了", note=quote(held.state.why)),
+        f"撤销了：{format_for_quoting(held.state.why)}。",
+        ShortMessage("决议撤销了", note=format_for_quoting(held.state.why)),
         on_matters=on_matters,
     )
 
@@ -204,27 +235,29 @@ def remind(*, now: datetime) -> None:
     """Send one reminder for each duty that has reached its deadline and is not done."""
     ended = ResolvedMatter.objects.filter(resolution=OuterRef("resolution"), number=OuterRef("number"), state=EXPLAINED)
     due = Duty.objects.filter(
-        resolution__state=Resolution.State.IN_FORCE, done_at=None, reminded_at=None, due_on__lte=local_day(now)
+        resolution__state=Resolution.State.IN_FORCE, done_at=None, reminded_at=None, due_on__lte=to_local_date(now)
     ).exclude(Exists(ended))
     for number in sorted(set(due.values_list("resolution__thread__number", flat=True))):
         with resolution_transaction(number, by=SYSTEM, now=now) as held:
             rows = due.filter(resolution=held.row)
             if duties := _duties(rows.select_related("owner").order_by("pk")):
                 rows.update(reminded_at=now)
-                short = Short("决议定的日子到了，还没办完", note=duties)
-                _tell(held, f"定的日子到了，还没有记办完：{duties}。", short, details=Details(kind=DUE))
+                short = ShortMessage("决议定的日子到了，还没办完", note=duties)
+                _tell(held, f"定的日子到了，还没有记办完：{duties}。", short, details=MessageDetails(kind=DUE))
 
 
 def opinion_answered(row: Opinion, now: datetime) -> None:
     """Notify the author of an opinion whether it was adopted, and why."""
     with override("zh-hans"):
-        text = f"您在“{brief(row.meeting.title)}”上提的意见，{row.get_answer_display()}：{quote(row.reason)}。"
-    audience.tell(_seated(row.seat, row.meeting.place_path), about=row.meeting.thread.number, text=text, now=now)
+        text = f"您在“{shorten_title(row.meeting.title)}”上提的意见，{row.get_answer_display()}：{format_for_quoting(row.reason)}。"
+    audience.notify_recipients(
+        _seated(row.seat, row.meeting.place_path), about=row.meeting.thread.number, text=text, now=now
+    )
 
 
 def objection_answered(row: ResolutionObjection, now: datetime) -> None:
     """Notify an objector of the answer to the objection."""
     with override("zh-hans"):
-        answer = f"{row.get_answer_display()}：{quote(row.reason)}。"
-    text = f"您对决议“{brief(row.resolution.text, 40)}”的异议有答复了。{answer}"
-    audience.tell([_objector(row)], about=row.resolution.thread.number, text=text, now=now)
+        answer = f"{row.get_answer_display()}：{format_for_quoting(row.reason)}。"
+    text = f"您对决议“{shorten_title(row.resolution.text, 40)}”的异议有答复了。{answer}"
+    audience.notify_recipients([_objector(row)], about=row.resolution.thread.number, text=text, now=now)

@@ -14,9 +14,9 @@ from mulin.apps.deliberation.models import Motion
 from mulin.apps.deliberation.rules import counting
 from mulin.apps.deliberation.rules.motions import votable
 from mulin.core.gate import Viewer
-from mulin.core.meetings.actions.calling import paragraphs
+from mulin.core.meetings.actions.calling import clean_long_text
 from mulin.core.meetings.models import Attendance
-from mulin.core.meetings.rules.tally import Count
+from mulin.core.meetings.rules.tally import ChannelCount
 from mulin.core.refusals import Refusal
 
 
@@ -33,7 +33,7 @@ def move(
     at: datetime | None = None,
 ) -> Motion:
     """Put a motion before the meeting; with `amends`, an amendment that gives that motion's whole new text."""
-    said = paragraphs(text, LONGEST_TEXT)
+    said = clean_long_text(text, LONGEST_TEXT)
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
             changed = str(amends) if amends else ""
@@ -74,7 +74,7 @@ def amend(
     at: datetime | None = None,
 ) -> Motion:
     """Record the mover's own rewording of a motion; the earlier text stays in the register."""
-    said = paragraphs(text, LONGEST_TEXT)
+    said = clean_long_text(text, LONGEST_TEXT)
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
             room.apply_entry("motion_amended", {"motion": str(motion), "text": said})
@@ -105,7 +105,7 @@ def count(
     *,
     number: str,
     motion: UUID,
-    counts: Sequence[Count],
+    counts: Sequence[ChannelCount],
     by: Viewer,
     now: datetime,
     act: UUID | None = None,

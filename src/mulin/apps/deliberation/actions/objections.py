@@ -15,15 +15,15 @@ from mulin.apps.deliberation.actions.resolutions import revoke
 from mulin.apps.deliberation.models import Resolution, ResolutionObjection
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.meetings.actions.calling import paragraphs
-from mulin.core.meetings.actions.postponing import carry
+from mulin.core.meetings.actions.calling import clean_long_text
+from mulin.core.meetings.actions.postponing import carry_items_over
 from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.people.models import Person
-from mulin.core.people.phone import clean as clean_phone
-from mulin.core.places.permission import need_at
-from mulin.core.records.calendar import fresh
-from mulin.core.records.days import local_day
-from mulin.core.records.sealed import seal
+from mulin.core.people.phone import clean_phone_number as clean_phone
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.calendar import load_working_calendar
+from mulin.core.records.days import to_local_date
+from mulin.core.records.sealed import store_sealed_text
 from mulin.core.refusals import Refusal
 
 ANSWER_DAYS = 5  # working days; a local custom
@@ -44,23 +44,26 @@ def object_to(
     key: str = "",
 ) -> ResolutionObjection:
     """Record an objection to a posted resolution, sent by anybody online or taken down by a worker."""
-    said = paragraphs(text, LONGEST_TEXT)
+    said = clean_long_text(text, LONGEST_TEXT)
     if not said or channel not in Channel.values:
         raise Refusal(_("请写哪里不同意、为什么。"))
     with resolution_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
         if channel == Channel.WEB:
             person = Person.objects.filter(uuid=by.person).first() if by.person else None
-        elif not gate.may(by, "keep", held.row):
-            need_at(by, "voice.record", held.row.place_path)
+        elif not gate.has_permission(by, "keep", held.row):
+            require_permission_at(by, "voice.record", held.row.place_path)
         if held.earlier_result is not None:
             return _raised_before(held.row, held.earlier_result)
-        words, sealed = seal(said)
-        order, due = len(held.state.objections) + 1, fresh().add_working_days(local_day(now), ANSWER_DAYS)
+        words, sealed = store_sealed_text(said)
+        order, due = (
+            len(held.state.objections) + 1,
+            load_working_calendar().add_working_days(to_local_date(now), ANSWER_DAYS),
+        )
         held.apply_entry(
             "objection_raised", {"order": order, "text": sealed, "channel": channel, "due": due.isoformat()}
         )
         held.store_result(str(order))
-        who = {} if person else {"name": paragraphs(name, 120), "phone": clean_phone(phone)}
+        who = {} if person else {"name": clean_long_text(name, 120), "phone": clean_phone(phone)}
         return held.row.objections.create(
             order=order, text=words, channel=channel, at=now, due_on=due, person=person, **who
         )
@@ -78,8 +81,10 @@ def answer_objections(
     *, number: str, orders: Sequence[int], upheld: bool, reason: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Answer objections publicly; upholding one revokes the resolution and sends its item back to a meeting."""
-    said = paragraphs(reason, LONGEST_REASON)
-    row = gate.get(Resolution.objects.select_related("meeting__thread", "motion"), by, "read", thread__number=number)
+    said = clean_long_text(reason, LONGEST_REASON)
+    row = gate.get_visible_or_404(
+        Resolution.objects.select_related("meeting__thread", "motion"), by, "read", thread__number=number
+    )
     if not orders:
         raise Refusal(_("请选答复哪一条。"))
     with meeting_transaction(
@@ -100,4 +105,4 @@ def answer_objections(
             informing.objection_answered(one, now)
         if upheld:
             revoke(number=number, reason=f"异议成立，开会重议。{said}", by=by, now=now)
-            carry(meeting, [row.motion.order])
+            carry_items_over(meeting, [row.motion.order])

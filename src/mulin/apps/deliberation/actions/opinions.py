@@ -11,7 +11,7 @@ from mulin.apps.deliberation.actions import informing
 from mulin.apps.deliberation.actions.acting import LONGEST_GIST, room_transaction
 from mulin.apps.deliberation.models import Opinion
 from mulin.core.gate import Viewer
-from mulin.core.meetings.actions.calling import paragraphs
+from mulin.core.meetings.actions.calling import clean_long_text
 from mulin.core.refusals import Refusal
 
 
@@ -28,7 +28,7 @@ def give(
     at: datetime | None = None,
 ) -> Opinion:
     """Record an attendee's opinion on an agenda item; the text is stored erasably, outside the register."""
-    said = paragraphs(text, LONGEST_GIST)
+    said = clean_long_text(text, LONGEST_GIST)
     if not said:
         raise Refusal(_("请写意见的内容。"))
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
@@ -54,7 +54,7 @@ def answer(
 
     Every opinion must be answered before the resolution is posted.
     """
-    said = paragraphs(reason, LONGEST_GIST)
+    said = clean_long_text(reason, LONGEST_GIST)
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
             room.apply_entry("opinion_answered", {"opinion": str(opinion), "answer": answer, "reason": said})

@@ -16,9 +16,9 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import drafts, rules
-from mulin.core.meetings.actions.reckoning import posted_until
+from mulin.core.meetings.actions.reckoning import compute_posting_period_end
 from mulin.core.records import idempotency
-from mulin.core.refusals import Refusal, need
+from mulin.core.refusals import Refusal, require
 
 DUTY_DAYS = timedelta(days=15)  # at least, after the posting
 
@@ -34,17 +34,17 @@ class PaperVote:
     present: Sequence[UUID]
     mover: UUID
     seconder: UUID
-    count: rules.Count
+    count: rules.ChannelCount
     aside: UUID | None = None
     owner: Group | None = None  # who carries it out
 
 
-def _read_state(how: dict[str, Any]) -> rules.Meeting:
-    with meetings.keeping(**how) as held:
+def _read_state(how: dict[str, Any]) -> rules.MeetingState:
+    with meetings.batch_meeting_actions(**how) as held:
         return held.state
 
 
-def _find_moment(state: rules.Meeting) -> datetime:
+def _find_moment(state: rules.MeetingState) -> datetime:
     """Return the latest known time of the sitting, or its start, because the sheets give no time for the vote."""
     seats = state.sitting_seats.values()
     known = [state.starts_at, state.opened_at, *(at for seat in seats for at in (seat.came_at, seat.left_at))]
@@ -53,23 +53,25 @@ def _find_moment(state: rules.Meeting) -> datetime:
 
 def _count(vote: PaperVote, text: str, at: datetime, how: dict[str, Any]) -> Motion:
     """Sign the attendees in, then propose, second and count the motion as the sheets report it."""
-    comers = [meetings.Coming(listed=line, at=at) for line in vote.present]
-    for seat in meetings.sign_in_sheet(lines=comers, **how):
+    comers = [meetings.SignInLine(listed=line, at=at) for line in vote.present]
+    for seat in meetings.record_sign_in_sheet(lines=comers, **how):
         if isinstance(seat, Refusal):
             raise seat
     state = _read_state(how)
     seats = {UUID(seat.listed): UUID(name) for name, seat in state.sitting_seats.items() if seat.listed}
-    need({vote.mover, vote.seconder, vote.aside or vote.mover} <= seats.keys(), _("动议人、附议人和回避的人都要到会。"))
-    if state.phase is not rules.Phase.OPEN:
-        meetings.open_session(at=at, **how)
+    require(
+        {vote.mover, vote.seconder, vote.aside or vote.mover} <= seats.keys(), _("动议人、附议人和回避的人都要到会。")
+    )
+    if state.phase is not rules.MeetingPhase.OPEN:
+        meetings.open_meeting_sitting(at=at, **how)
     if vote.aside:
-        meetings.stand_aside(seat=seats[vote.aside], order=vote.item, at=at, **how)
+        meetings.record_attendee_recusal(seat=seats[vote.aside], order=vote.item, at=at, **how)
     motion = motions.move(item=vote.item, text=text, mover=seats[vote.mover], at=at, **how).uuid
     motions.second(motion=motion, seat=seats[vote.seconder], at=at, **how)
     motions.close_debate(motion=motion, at=at, **how)
     row = motions.count(motion=motion, counts=[vote.count], at=at, **how)
     said = _("到会有表决权的 %(present)s 人，票数加起来是 %(votes)s。请核对；到会没有表决的算弃权。")
-    need(row.counted == vote.count.returned, said % {"present": row.counted, "votes": vote.count.returned})
+    require(row.counted == vote.count.returned, said % {"present": row.counted, "votes": vote.count.returned})
     return row
 
 
@@ -79,24 +81,26 @@ def record_vote(*, number: str, vote: PaperVote, by: Viewer, now: datetime, key:
     The meeting ends with its last item.
     """
     how: dict[str, Any] = {"number": number, "by": by, "now": now}
-    with meetings.keeping(**how) as held:
-        if (earlier := idempotency.claim(key, now=now)) is not None:
+    with meetings.batch_meeting_actions(**how) as held:
+        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Resolution.objects.filter(thread__number=earlier).first()
         state, item = held.state, held.state.items.get(vote.item)
-        draft = drafts.find_draft(state.kind, item.about) if item else None
+        draft = drafts.find_undecided_draft(state.kind, item.about) if item else None
         if draft is None or state.procedure is None:
             raise Refusal(_("这个议题没有等待表决的草案。"))
-        need(state.starts_at and state.starts_at <= now, _("会还没有开。"))
+        require(state.starts_at and state.starts_at <= now, _("会还没有开。"))
         at, made = _find_moment(state), None
         motion = _count(vote, draft.motion, at, how)
         passed = motion.state == Motion.State.PASSED
-        meetings.dispose(order=vote.item, text=f"{'通过' if passed else '没有通过'}：{draft.motion}", at=at, **how)
+        meetings.record_item_result(
+            order=vote.item, text=f"{'通过' if passed else '没有通过'}：{draft.motion}", at=at, **how
+        )
         if passed:
             made = resolutions.resolve(motion=motion.uuid, **how)
         if made and vote.owner:
-            due = max(draft.due, posted_until(state.procedure, now) + DUTY_DAYS)
+            due = max(draft.due, compute_posting_period_end(state.procedure, now) + DUTY_DAYS)
             resolutions.set_duty(**how | {"number": made.thread.number}, owner=vote.owner, what=draft.duty, due=due)
         if not _read_state(how).unsettled:
-            meetings.close(at=at, **how)
-        idempotency.settle(key, made.thread.number if made else "")
+            meetings.close_meeting(at=at, **how)
+        idempotency.store_form_token_result(key, made.thread.number if made else "")
     return made

@@ -14,10 +14,10 @@ from mulin.apps.deliberation.models import Motion, Resolution
 from mulin.apps.deliberation.rules import counting, speaking, state
 from mulin.core.events import SittingChanged
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.meetings.actions.calling import paragraphs
-from mulin.core.meetings.actions.deciding import correct_result
-from mulin.core.meetings.queries.identity import own_names, own_seats
-from mulin.core.meetings.rules import Count
+from mulin.core.meetings.actions.calling import clean_long_text
+from mulin.core.meetings.actions.deciding import correct_item_result
+from mulin.core.meetings.queries.identity import list_seats_of_logins, list_viewer_names
+from mulin.core.meetings.rules import ChannelCount
 from mulin.core.refusals import Changed, Refusal
 
 LONGEST_REASON = 200
@@ -28,10 +28,12 @@ VOID = "表决时在场的人数不对，这次表决不算，下次重议。"
 def refuse_party(room: RoomTransaction, motion: state.Motion) -> None:
     """Refuse a vote count from the motion's mover, a person recused from its item, or a candidate it names."""
     aside = {name for name, seat in room.outer.state.seats.items() if motion.item in seat.conflicts}
-    if own_seats(room.outer.meeting, [room.outer.writer.by.ref]) & {motion.mover, *aside}:
+    if list_seats_of_logins(room.outer.meeting, [room.outer.writer.by.ref]) & {motion.mover, *aside}:
         raise Refusal(_("这个动议是您提的，或者您要回避，票数请另一位同事登录来记。"))
     subject = f"{room.outer.state.items[motion.item].title} {motion.text}"
-    if any(word in subject for word in ELECTING) and any(name in subject for name in own_names(room.outer.writer.by)):
+    if any(word in subject for word in ELECTING) and any(
+        name in subject for name in list_viewer_names(room.outer.writer.by)
+    ):
         raise Refusal(_("这次表决的人选里有您，票数请另一位同事登录来记。"))
 
 
@@ -39,7 +41,7 @@ def correct_count(
     *,
     number: str,
     motion: UUID,
-    counts: Sequence[Count],
+    counts: Sequence[ChannelCount],
     reason: str,
     by: Viewer,
     now: datetime,
@@ -56,7 +58,7 @@ def correct_count(
     Changed
         More counts were replaced than `based_on` says.
     """
-    said = paragraphs(reason, LONGEST_REASON)
+    said = clean_long_text(reason, LONGEST_REASON)
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
             moved = room.state.motions.get(str(motion))
@@ -75,7 +77,7 @@ def correct_count(
                 if Resolution.objects.filter(motion__uuid=motion).exclude(state=Resolution.State.REVOKED).exists():
                     raise Refusal(_("照新的票数，动议没有通过。它已经立成决议，请先撤销决议，再更正。"))
                 verdict = "通过" if made.passed else "没有通过"
-                correct_result(room.outer, moved.item, f"票数更正以后，动议{verdict}：{moved.text}")
+                correct_item_result(room.outer, moved.item, f"票数更正以后，动议{verdict}：{moved.text}")
         return Motion.objects.get(uuid=motion)
 
 
@@ -87,7 +89,7 @@ def reopen(*, number: str, motion: UUID, by: Viewer, now: datetime, act: UUID | 
             for row in Resolution.objects.filter(motion__uuid=motion).exclude(state=Resolution.State.REVOKED):
                 revoke(number=row.thread.number, reason=VOID, by=by, now=now)
             if not moved.amends:
-                correct_result(room.outer, moved.item, VOID, postponed=True)
+                correct_item_result(room.outer, moved.item, VOID, postponed=True)
         return Motion.objects.get(uuid=motion)
 
 

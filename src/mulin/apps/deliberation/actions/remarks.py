@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.actions.acting import room_transaction
 from mulin.apps.deliberation.models import Remark
-from mulin.core.events import RemarkHeard, RemarkNoted, publish
+from mulin.core.events import RemarkHeard, RemarkNoted, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Attendance
 from mulin.core.refusals import Refusal
@@ -31,7 +31,7 @@ def _voice_of(event: RemarkNoted) -> RemarkHeard:
     # Apps do not import each other: the voice app answers with an event while `publish` is still running.
     token = _heard.set(told)
     try:
-        publish(event)
+        publish_event(event)
     finally:
         _heard.reset(token)
     if event.act not in told:

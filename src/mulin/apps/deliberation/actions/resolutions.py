@@ -16,21 +16,21 @@ from mulin.apps.deliberation.rules import counting
 from mulin.apps.deliberation.rules import resolution as rules
 from mulin.apps.deliberation.rules import room as room_rules
 from mulin.core import gate
-from mulin.core.events import ResolutionInForce, ResolutionRevoked, ResolutionTookEffect, publish
+from mulin.core.events import ResolutionInForce, ResolutionRevoked, ResolutionTookEffect, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.language import short_day
-from mulin.core.meetings.actions.calling import line, paragraphs
-from mulin.core.meetings.actions.reckoning import posted_until
+from mulin.core.language import format_short_date
+from mulin.core.meetings.actions.calling import clean_long_text, clean_required_line
+from mulin.core.meetings.actions.reckoning import compute_posting_period_end
 from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.meetings.models import AgendaItem
-from mulin.core.meetings.rules.validity import insist, why
-from mulin.core.places.permission import need_at
-from mulin.core.records.attachments import keep
-from mulin.core.records.days import local_day
+from mulin.core.meetings.rules.validity import list_action_violations, require_no_blocking_violations
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.attachments import create_attachment
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Thread
-from mulin.core.records.numbering import parse
-from mulin.core.records.writing import Line, lines_of
+from mulin.core.records.numbering import parse_register_number
+from mulin.core.records.writing import EntryData, load_thread_entries
 from mulin.core.refusals import Refusal
 
 LONGEST_WHAT, LONGEST_WHERE = 300, 200
@@ -41,7 +41,7 @@ def _numbers(texts: list[str]) -> list[str]:
     """Parse typed register numbers, refusing unknown ones and dropping duplicates."""
     found: list[str] = []
     for text in texts:
-        number = parse(text)
+        number = parse_register_number(text)
         if not Thread.objects.filter(number=number).exists():
             raise Refusal(_("没有 %(number)s 这个编号。") % {"number": number})
         if number not in found:
@@ -69,7 +69,9 @@ def resolve(
             raise Refusal(_("只有表决通过的动议才能成为决议。"))
         if doubt := counting.questioned(meeting, moved):
             raise Refusal(_("这次表决要重来：%(why)s") % {"why": doubt})
-        insist(why(counting.procedure_of(meeting), meeting, "resolve", now, moved.item))
+        require_no_blocking_violations(
+            list_action_violations(counting.procedure_of(meeting), meeting, "resolve", now, moved.item)
+        )
         about = meeting.items[moved.item].about
         numbers = _numbers([*([about] if about else []), *(matters or [])])
         assert moved.vote is not None  # noqa: S101  it passed
@@ -80,14 +82,14 @@ def resolve(
             "passed_at": moved.vote.at.isoformat(),
             "matters": numbers,
         }
-        state = rules.step(None, Line("resolution_passed", by.ref, "", now, fact))
+        state = rules.step(None, EntryData("resolution_passed", by.ref, "", now, fact))
         place = held.meeting.place
         thread = held.writer.open_thread(
             kind="resolution",
             place_code=place.code,
             place_path=place.path,
             state=state.state,
-            year=local_day(now).year,
+            year=to_local_date(now).year,
             title=moved.text[:200],
             public=True,
         )
@@ -119,7 +121,7 @@ def set_duty(
     key: str = "",
 ) -> Resolution:
     """Add a duty to a resolution: unit, task, deadline, budget in fen and the `matter` it is a commitment on."""
-    said = line(what, LONGEST_WHAT, _("请写清楚办什么。"))
+    said = clean_required_line(what, LONGEST_WHAT, _("请写清楚办什么。"))
     if owner is None or not owner.answers or owner.ended_on is not None:
         raise Refusal(_("请选由谁来办。"))
     if not 0 <= budget < MOST_BUDGET:
@@ -138,10 +140,10 @@ def set_duty(
                     "budget": budget,
                 },
             )
-            meeting, _room = room_rules.fold(lines_of(held.row.meeting.thread))
-            if due < (until := posted_until(counting.procedure_of(meeting), held.state.passed_at)):
+            meeting, _room = room_rules.fold(load_thread_entries(held.row.meeting.thread))
+            if due < (until := compute_posting_period_end(counting.procedure_of(meeting), held.state.passed_at)):
                 early = _("公示最早到%(day)s才满，满了才开始办。请写这一天或者以后的日子。")
-                raise Refusal(early % {"day": short_day(until)})
+                raise Refusal(early % {"day": format_short_date(until)})
     return held.row
 
 
@@ -165,20 +167,20 @@ def post(
     key: str = "",
 ) -> Resolution:
     """Record where and when a resolution was posted, with an optional photo; this starts its notice period."""
-    place = line(where, LONGEST_WHERE, _("请写贴在哪里。"))
+    place = clean_required_line(where, LONGEST_WHERE, _("请写贴在哪里。"))
     hung = posted_at or now
     with resolution_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return held.row
-        meeting, room = room_rules.fold(lines_of(held.row.meeting.thread))
+        meeting, room = room_rules.fold(load_thread_entries(held.row.meeting.thread))
         moved = room.motions[held.state.motion]
         procedure = counting.procedure_of(meeting)
-        insist(why(procedure, meeting, "post_resolution", hung))
+        require_no_blocking_violations(list_action_violations(procedure, meeting, "post_resolution", hung))
         if doubt := counting.questioned(meeting, moved):
             raise Refusal(_("这次表决要重来：%(why)s") % {"why": doubt})
         if left := len(room.list_unanswered_opinions(moved.item)) + _unheard(held):
             raise Refusal(_("还有 %(n)s 条意见没有答复；每条都要写采纳、部分采纳还是没有采纳，和理由。") % {"n": left})
-        until = posted_until(procedure, hung)
+        until = compute_posting_period_end(procedure, hung)
         shown = _kept(held, photo, now) if photo else ""
         held.apply_entry(
             "resolution_posted",
@@ -196,7 +198,7 @@ def _unheard(held: ResolutionTransaction) -> int:
 
 
 def _kept(held: ResolutionTransaction, photo: bytes, now: datetime) -> str:
-    return keep(held.row.thread, photo, role="posted", audience=Attachment.PUBLIC, now=now).sha256
+    return create_attachment(held.row.thread, photo, role="posted", audience=Attachment.PUBLIC, now=now).sha256
 
 
 def put_off_duties(held: ResolutionTransaction, first: date) -> None:
@@ -215,14 +217,14 @@ def put_in_force(*, number: str, by: Viewer, now: datetime, key: str = "") -> Re
         if held.is_replay:
             return held.row
         held.apply_entry("resolution_in_force", {})
-        meeting, room = room_rules.fold(lines_of(held.row.meeting.thread))
+        meeting, room = room_rules.fold(load_thread_entries(held.row.meeting.thread))
         if doubt := counting.questioned(meeting, room.motions[held.state.motion]):
             raise Refusal(_("这次表决要重来：%(why)s") % {"why": doubt})
-        put_off_duties(held, local_day(now))
+        put_off_duties(held, to_local_date(now))
         project(held)
         for name, duty in held.state.duties.items():
             if duty.number:
-                publish(
+                publish_event(
                     ResolutionInForce(
                         number=number,
                         duty=name,
@@ -240,7 +242,7 @@ def put_in_force(*, number: str, by: Viewer, now: datetime, key: str = "") -> Re
             if duty.number and name not in promised:
                 held.apply_entry("duty_detached", {"duty": name, "what": duty.what})
         state, item = held.state, room.motions[held.state.motion].item
-        publish(
+        publish_event(
             ResolutionTookEffect(number, state.meeting, item, tuple(state.matters), state.passed_at, now, state.text)
         )
         informing.in_force(held)
@@ -249,10 +251,10 @@ def put_in_force(*, number: str, by: Viewer, now: datetime, key: str = "") -> Re
 
 def finish_duty(*, number: str, duty: UUID, text: str, by: Viewer, now: datetime, key: str = "") -> Resolution:
     """Record how a duty that belongs to no matter was completed; the duty's unit may report this itself."""
-    said = paragraphs(text, 2000)
+    said = clean_long_text(text, 2000)
     with resolution_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
-        if not gate.visible(held.row.duties.filter(uuid=duty), by, "report").exists():
-            need_at(by, "meeting.call", held.row.place_path)
+        if not gate.filter_visible(held.row.duties.filter(uuid=duty), by, "report").exists():
+            require_permission_at(by, "meeting.call", held.row.place_path)
         if not held.is_replay:
             held.apply_entry("duty_done", {"duty": str(duty), "text": said})
             Duty.objects.filter(uuid=duty).update(done_text=said)
@@ -262,11 +264,13 @@ def finish_duty(*, number: str, duty: UUID, text: str, by: Viewer, now: datetime
 
 def revoke(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> Resolution:
     """Revoke a resolution, which ends its open commitments and answers its open objections."""
-    said = paragraphs(reason, 2000)
+    said = clean_long_text(reason, 2000)
     with resolution_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
             held.apply_entry("resolution_revoked", {"reason": said})
             matters = () if held.state.in_force_at else tuple(held.state.matters)
-            publish(ResolutionRevoked(number, tuple(held.state.duties), by.ref, now, held.state.meeting, matters, said))
+            publish_event(
+                ResolutionRevoked(number, tuple(held.state.duties), by.ref, now, held.state.meeting, matters, said)
+            )
             informing.revoked(held, matters)
     return held.row

@@ -9,10 +9,10 @@ from django.utils.translation import gettext as _
 from mulin.apps.deliberation.actions.acting import room_transaction
 from mulin.apps.deliberation.models import Remark, ResolvedMatter, Series, SeriesStep
 from mulin.core.gate import Viewer
-from mulin.core.meetings.actions.calling import add_item, open_meeting, waiting_for
+from mulin.core.meetings.actions.calling import add_agenda_item, create_meeting, find_pending_meeting
 from mulin.core.meetings.models import Meeting
 from mulin.core.records.models import Thread
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
 
@@ -52,11 +52,11 @@ def carry_on(
 
     A matter that already waits for a meeting is left to it.
     """
-    with writing(by=by, now=now):
+    with write_to_register(by=by, now=now):
         before = Meeting.objects.select_related("place", "convenor").filter(thread__number=number).first()
         if before is None:
             raise Refusal(_("没有这个会。"))
-        following = open_meeting(
+        following = create_meeting(
             kind=kind,
             procedure=procedure,
             title=title,
@@ -76,8 +76,8 @@ def carry_on(
         join(number=following.thread.number, series=step.series, by=by, now=now)
         taken = 0
         for about, name in concerns(before).items():
-            if waiting_for(about, besides=before) is None:
-                add_item(number=following.thread.number, title=name[:120], about=about, by=by, now=now)
+            if find_pending_meeting(about, besides=before) is None:
+                add_agenda_item(number=following.thread.number, title=name[:120], about=about, by=by, now=now)
                 taken += 1
         if not taken:
             raise Refusal(_("没有要接着议的事：都已经排在别的会上了。"))

@@ -9,7 +9,7 @@ from mulin.apps.deliberation.actions.acting import LONGEST_GIST, room_transactio
 from mulin.apps.deliberation.models import Speech
 from mulin.apps.deliberation.rules.asking import on_item
 from mulin.core.gate import Viewer
-from mulin.core.meetings.actions.calling import paragraphs
+from mulin.core.meetings.actions.calling import clean_long_text
 
 
 def ask(
@@ -46,7 +46,7 @@ def speak(
     at: datetime | None = None,
 ) -> Speech:
     """Record a speech with its length and gist; `speech` is the speaker's request in the queue, if any."""
-    said = paragraphs(gist, LONGEST_GIST)
+    said = clean_long_text(gist, LONGEST_GIST)
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
             on_item(room.outer.state, item)

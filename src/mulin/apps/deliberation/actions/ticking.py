@@ -14,8 +14,8 @@ from mulin.apps.deliberation.actions.acting import RoomTransaction, room_transac
 from mulin.apps.deliberation.rules import ticking
 from mulin.apps.deliberation.rules.state import Ticking
 from mulin.core.gate import Viewer
-from mulin.core.meetings.queries.identity import own_seats
-from mulin.core.refusals import need
+from mulin.core.meetings.queries.identity import list_seats_of_logins
+from mulin.core.refusals import require
 
 
 def list_options(
@@ -46,8 +46,8 @@ def _step(
     with held as room:
         if not room.is_replay:
             aside = {name for name, seat in room.outer.state.seats.items() if item in seat.conflicts}
-            hers = aside and aside & own_seats(room.outer.meeting, [room.outer.writer.by.ref])
-            need(not hers, _("这个议题您要回避，请另一位同事登录来记。"))
+            hers = aside and aside & list_seats_of_logins(room.outer.meeting, [room.outer.writer.by.ref])
+            require(not hers, _("这个议题您要回避，请另一位同事登录来记。"))
             room.apply_entry(verb, {"item": item, **facts(room)})
         return ticking.of(room.state, item)
 

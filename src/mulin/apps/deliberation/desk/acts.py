@@ -18,37 +18,37 @@ from mulin.apps.deliberation.queries.room import room_of
 from mulin.apps.deliberation.queries.ticking import slip_words
 from mulin.core import costs
 from mulin.core.meetings import actions as meetings
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
 
 def _went(sent: Sent) -> Done:
-    row = meetings.sign_out(seat=sent.seat(), **sent.how)
+    row = meetings.sign_out_attendee(seat=sent.seat(), **sent.how)
     return Done(_("%(name)s 走了。") % {"name": row.name})
 
 
 def _back(sent: Sent) -> Done:
-    row = meetings.come_back(seat=sent.seat(), **sent.how)
+    row = meetings.record_attendee_return(seat=sent.seat(), **sent.how)
     return Done(_("%(name)s 回来了。") % {"name": row.name})
 
 
 def _chair(sent: Sent) -> Done:
-    meetings.take_chair(seat=sent.seat(), **sent.how)
+    meetings.record_meeting_chair(seat=sent.seat(), **sent.how)
     return Done(_("主持人已记录。"))
 
 
 def _aside(sent: Sent) -> Done:
-    meetings.stand_aside(seat=sent.seat(), order=sent.item, **sent.how)
+    meetings.record_attendee_recusal(seat=sent.seat(), order=sent.item, **sent.how)
     return Done(_("已登记回避，这个议题表决时不算这位。"))
 
 
 def _open(sent: Sent) -> Done:
-    meetings.open_session(**sent.how)
+    meetings.open_meeting_sitting(**sent.how)
     return Done(_("开会了。"))
 
 
 def _break(sent: Sent) -> Done:
-    meetings.break_off(**sent.how)
+    meetings.adjourn_without_quorum(**sent.how)
     return Done(_("人不够，今天的会不算。请另外定时间，议题都还在。"))
 
 
@@ -132,7 +132,7 @@ def _vote(sent: Sent) -> Done:
 
 
 def _count(sent: Sent) -> Done:
-    with writing(by=sent.by, now=sent.now):  # the question takes the count back
+    with write_to_register(by=sent.by, now=sent.now):  # the question takes the count back
         row = actions.count(motion=_motion(sent), counts=sent.data["counts"], **sent.how)
         ask_about_missing(row, sent.data["pick"])
     return Done(_("表决：%(said)s") % {"said": row.get_state_display()})
@@ -140,8 +140,8 @@ def _count(sent: Sent) -> Done:
 
 def _options(sent: Sent) -> Done:
     data = sent.data
-    money = costs.amount(data["money"])
-    options = costs.options(data["text"], money)
+    money = costs.parse_amount(data["money"])
+    options = costs.parse_costed_options(data["text"], money)
     actions.list_options(
         item=sent.item, money=money, options=options, most=data["most"] or 0, anew=data["anew"], **sent.how
     )
@@ -171,12 +171,12 @@ def _result(sent: Sent) -> Done:
     ):  # a settled item takes no vote, and the meeting could never end
         raise Refusal(_("这个议题还有动议没有表决。请先表决，或者在“修正、撤回”里撤回。"))
     text = sent.data["text"] or (_("没有议到，留到下次。") if sent.data["postponed"] else "")
-    meetings.dispose(order=sent.item, text=text, postponed=sent.data["postponed"], **sent.how)
+    meetings.record_item_result(order=sent.item, text=text, postponed=sent.data["postponed"], **sent.how)
     return Done(_("结果已记录。"))
 
 
 def _end(sent: Sent) -> Done:
-    meetings.close(summary=sent.data["summary"], **sent.how)
+    meetings.close_meeting(summary=sent.data["summary"], **sent.how)
     return Done(_("散会了。纪要在会议的页面上写。"))
 
 

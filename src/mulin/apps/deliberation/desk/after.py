@@ -27,11 +27,11 @@ from mulin.apps.deliberation.queries.after import After, after
 from mulin.core.gate import Viewer
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.queries import procedures
-from mulin.core.meetings.views.asked import kept
+from mulin.core.meetings.queries import list_procedures_in_force
+from mulin.core.meetings.views.asked import get_managed_meeting_or_404
 from mulin.core.meetings.views.history import Heading
-from mulin.core.meetings.views.record import Extension, Turn, build_subject
-from mulin.core.pages import Request, page
+from mulin.core.meetings.views.record import MeetingNextStep, MeetingRecordExtension, build_meeting_subject
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, serve_action
 
 FOLLOWING = {"talk": "council", "hearing": "council", "council": "appraisal"}
@@ -112,7 +112,7 @@ def _build_minutes_actions(held: After, by: Viewer) -> dict[str, Action]:
         ),
         "annotate": Action(
             _("补充说明"),
-            lambda form: meetings.annotate(number=number, by=by, now=held.now, **form.cleaned_data),
+            lambda form: meetings.annotate_minutes(number=number, by=by, now=held.now, **form.cleaned_data),
             AnnotateForm,
             offered=held.confirmed,
             note=_("说明附在纪要后面公开，不能撤回。"),
@@ -150,7 +150,7 @@ def _build_actions(held: After, by: Viewer) -> dict[str, Action]:
             carry_on,
             lambda *sent: CarryForm(
                 *sent,
-                procedures=[(one.code, one.name) for one in procedures(held.today) if not one.steps],
+                procedures=[(one.code, one.name) for one in list_procedures_in_force(held.today) if not one.steps],
                 initial={"procedure": FOLLOWING.get(meeting.kind, "talk"), "title": meeting.title},
             ),
             note=_("本次会议涉及的事项会列入新会议的议程。"),
@@ -192,24 +192,26 @@ def _list_papers(held: After) -> list[Link]:
     ]
 
 
-def _find_turn(held: After, opinions: Link) -> Turn | None:
+def _find_turn(held: After, opinions: Link) -> MeetingNextStep | None:
     """Return the next step to suggest after a meeting: minutes, answers, a resolution or confirmation."""
     if held.minutes is None and held.state.procedure:
-        return Turn("minutes", _("纪要初稿已按会场记录生成，请核对后公布。"))
+        return MeetingNextStep("minutes", _("纪要初稿已按会场记录生成，请核对后公布。"))
     if n := held.unanswered:
         text = ngettext(
             "还有 %(n)s 条意见待答复，全部答复后决议才能公示。", "还有 %(n)s 条意见待答复，全部答复后决议才能公示。", n
         )
-        return Turn(opinions, text % {"n": n})
+        return MeetingNextStep(opinions, text % {"n": n})
     if n := len(held.open_motions):
         text = ngettext("有 %(n)s 项通过的动议尚未形成决议。", "有 %(n)s 项通过的动议尚未形成决议。", n)
-        return Turn("resolve", text % {"n": n})
+        return MeetingNextStep("resolve", text % {"n": n})
     if held.minutes and not held.confirmed:
-        return Turn("confirm", _("第 %(n)s 稿纪要已公布，请到会人员签字确认。") % {"n": held.minutes.version})
+        return MeetingNextStep(
+            "confirm", _("第 %(n)s 稿纪要已公布，请到会人员签字确认。") % {"n": held.minutes.version}
+        )
     return None
 
 
-def extend_record(request: Request, meeting: Meeting) -> Extension:
+def extend_record(request: Request, meeting: Meeting) -> MeetingRecordExtension:
     """Return the actions, links and results that deliberation adds to a meeting's staff page."""
     held = after(meeting, now=timezone.now())
     address = reverse("deliberation:opinions", args=[meeting.thread.number])
@@ -217,8 +219,10 @@ def extend_record(request: Request, meeting: Meeting) -> Extension:
     found = build_paper_vote(meeting, held.state, request.viewer, held.now)
     turn = _find_turn(held, opinions) if held.over else None
     if found and found["vote"].offered and not held.read.said.undecided:
-        turn = Turn("vote", _("会开完后，照签到表和计票单登记表决结果；也可以进入会场边开边记。"), first=True)
-    return Extension(
+        turn = MeetingNextStep(
+            "vote", _("会开完后，照签到表和计票单登记表决结果；也可以进入会场边开边记。"), first=True
+        )
+    return MeetingRecordExtension(
         actions=found | (_build_actions(held, request.viewer) if held.over else {}),
         links=[*([opinions] if held.opinions else []), *_list_papers(held)],
         turn=turn,
@@ -228,13 +232,13 @@ def extend_record(request: Request, meeting: Meeting) -> Extension:
     )
 
 
-@page(verb="meeting.call", post=True)
+@declare_page_access(verb="meeting.call", post=True)
 def keep_minutes(request: Request, number: str, what: str = "") -> HttpResponse:
     """Redirect the former post-meeting page to the meeting's record, while still accepting its forms."""
-    held = after(kept(request, number), now=timezone.now())
+    held = after(get_managed_meeting_or_404(request, number), now=timezone.now())
     if not held.over:
         raise Http404
-    subject, action = build_subject(held.meeting), _build_actions(held, request.viewer).get(what)
+    subject, action = build_meeting_subject(held.meeting), _build_actions(held, request.viewer).get(what)
     if request.method != "POST":
         return redirect(f"{subject.url}?do={what}" if action else subject.url)
     if action is None:

@@ -17,15 +17,15 @@ from mulin.apps.deliberation.rules.arrivals import Arrival
 from mulin.core import gate
 from mulin.core.groups.models import Group, Office
 from mulin.core.meetings import actions
-from mulin.core.meetings.actions import AlreadyThere, Coming
+from mulin.core.meetings.actions import AlreadyThere, SignInLine
 from mulin.core.meetings.actions.door import Namesake
 from mulin.core.meetings.actions.eligibility import AgeUnclear, NoVote
 from mulin.core.meetings.models import Attendance, Capacity
 from mulin.core.meetings.rules.procedure import ELIGIBLE
 from mulin.core.people.models import Person
 from mulin.core.people.which import MOST
-from mulin.core.places.normal import name_key
-from mulin.core.records.qr_reading import codes
+from mulin.core.places.normal import build_name_key
+from mulin.core.records.qr_reading import read_qr_codes
 from mulin.core.refusals import Refusal
 
 NAME = "name"  # nobody of the register: signed in by what was typed
@@ -72,7 +72,11 @@ def _picked(sent: Sent, key: str, typed: str) -> Comer:
     if kind == "office" and uuid:
         return Comer(typed, "", office=Office.objects.select_related("person", "group").get(uuid=uuid))
     if kind in {"person", ADULT, GUEST} and uuid:
-        return Comer(typed, "", person=gate.get(Person.objects.select_related("place"), sent.by, "read", uuid=uuid))
+        return Comer(
+            typed,
+            "",
+            person=gate.get_visible_or_404(Person.objects.select_related("place"), sent.by, "read", uuid=uuid),
+        )
     return Comer(typed, "")
 
 
@@ -126,7 +130,7 @@ def come(sent: Sent) -> Done:
     typed = sent.data["who"]
     comer = _picked(sent, sent.data["pick"], typed) if sent.data["pick"] else _meant(sent, typed)
     try:
-        return _said(actions.sign_in(**_who(sent, comer), **sent.how))
+        return _said(actions.sign_in_attendee(**_who(sent, comer), **sent.how))
     except Namesake as doubt:
         raise _same_name(doubt, sent.data["pick"] or comer.key) from doubt
     except (NoVote, AgeUnclear) as doubt:
@@ -141,30 +145,32 @@ def come(sent: Sent) -> Done:
 
 def come_by_photo(sent: Sent) -> Done:
     """Sign an attendee in from a photo of the QR code on a neighbour card."""
-    found = codes(sent.data["photo"].read())
+    found = read_qr_codes(sent.data["photo"].read())
     if not found:
         raise Refusal(_("照片上没有看清二维码，请靠近一点再拍，或者输入卡号。"))
-    return _said(actions.sign_in(**_who(sent, _meant(sent, found[0])), **sent.how))
+    return _said(actions.sign_in_attendee(**_who(sent, _meant(sent, found[0])), **sent.how))
 
 
 def come_for_unit(sent: Sent) -> Done:
     """Sign in the representative of a unit."""
     unit = Group.objects.filter(uuid=sent.data["unit"]).first()
     try:
-        return _said(actions.sign_in(unit=unit, name=sent.data["who"], another=bool(sent.data["pick"]), **sent.how))
+        return _said(
+            actions.sign_in_attendee(unit=unit, name=sent.data["who"], another=bool(sent.data["pick"]), **sent.how)
+        )
     except Namesake as doubt:
         raise _same_name(doubt, NAME) from doubt
 
 
 def come_by_proxy(sent: Sent) -> Done:
     """Sign in an absent person on the meeting's list as represented by an attendee."""
-    seat, wanted = sent.meeting.attendance.get(uuid=sent.seat()), name_key(sent.data["absent"])
-    found = [line for line in sent.meeting.roll.select_related("person") if name_key(line.name) == wanted]
+    seat, wanted = sent.meeting.attendance.get(uuid=sent.seat()), build_name_key(sent.data["absent"])
+    found = [line for line in sent.meeting.roll.select_related("person") if build_name_key(line.name) == wanted]
     # Among namesakes on the list, prefer the one who lives at the proxy's address.
     at_home = [line for line in found if line.person and seat.person and line.person.place_id == seat.person.place_id]
     if len(found := at_home or found) != 1:
         raise Refusal(_("名单上没有“%(who)s”，或者不止一位。") % {"who": sent.data["absent"]})
-    row = actions.sign_in(listed=found[0].uuid, proxy=seat.uuid, **sent.how)
+    row = actions.sign_in_attendee(listed=found[0].uuid, proxy=seat.uuid, **sent.how)
     return Done(_("%(name)s 由 %(other)s 代为参加。") % {"name": row.name, "other": seat.name}, seat=str(row.uuid))
 
 
@@ -175,11 +181,11 @@ def sheet(sent: Sent) -> Done:
     """
     start = timezone.localtime(sent.state.starts_at or sent.now)
     read = [(line.typed, _on_sheet(sent, line, start)) for line in arrivals.read(sent.data["sheet"])]
-    lines = [one for _typed, one in read if isinstance(one, Coming)]
-    seats = iter(actions.sign_in_sheet(number=sent.number, lines=lines, by=sent.by, now=sent.now))
+    lines = [one for _typed, one in read if isinstance(one, SignInLine)]
+    seats = iter(actions.record_sign_in_sheet(number=sent.number, lines=lines, by=sent.by, now=sent.now))
     came, left = 0, []
     for typed, one in read:
-        found = next(seats) if isinstance(one, Coming) else one
+        found = next(seats) if isinstance(one, SignInLine) else one
         if isinstance(found, Attendance):
             came += 1
         elif isinstance(found, Namesake) or not isinstance(found, AlreadyThere):
@@ -191,7 +197,7 @@ def sheet(sent: Sent) -> Done:
     return Done(said)
 
 
-def _on_sheet(sent: Sent, line: Arrival, start: datetime) -> Coming | Refusal:
+def _on_sheet(sent: Sent, line: Arrival, start: datetime) -> SignInLine | Refusal:
     """Return a sheet line's attendee with arrival and departure times, or the refusal that explains the fault."""
     try:
         at = arrivals.on(start, line.came) if line.came else min(start, sent.at)
@@ -204,4 +210,4 @@ def _on_sheet(sent: Sent, line: Arrival, start: datetime) -> Coming | Refusal:
     except Refusal as refusal:
         return refusal
     act = uuid5(sent.meeting.uuid, f"{line.who} {line.door} {at:%H:%M}")
-    return Coming(**_who(sent, comer), at=at, went=went, act=act)
+    return SignInLine(**_who(sent, comer), at=at, went=went, act=act)

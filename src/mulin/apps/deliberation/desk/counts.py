@@ -19,13 +19,13 @@ from mulin.apps.deliberation.models import Motion
 from mulin.apps.deliberation.queries.meeting import Record, record
 from mulin.apps.deliberation.rules import counting
 from mulin.core import gate
-from mulin.core.meetings.queries import OVER
-from mulin.core.meetings.views.asked import kept
-from mulin.core.meetings.views.record import build_subject
-from mulin.core.pages import Request, page
-from mulin.core.records.writing import writing
+from mulin.core.meetings.queries import HELD_STATES
+from mulin.core.meetings.views.asked import get_managed_meeting_or_404
+from mulin.core.meetings.views.record import build_meeting_subject
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.writing import write_to_register
 from mulin.core.workbench import Action, serve_action
-from mulin.core.workbench.action_pages import requested_action
+from mulin.core.workbench.action_pages import get_requested_action
 
 
 def ask_about_missing(motion: Motion, answer: str) -> None:
@@ -56,7 +56,7 @@ def _build_correction(request: Request, read: Record, motion: UUID) -> Action:
         data, by, now = form.cleaned_data, request.viewer, timezone.now()
         facts = {name: data[name] for name in ("counts", "reason", "based_on", "act")}
         try:
-            with writing(by=by, now=now):
+            with write_to_register(by=by, now=now):
                 row = actions.correct_count(number=read.meeting.thread.number, motion=motion, by=by, now=now, **facts)
                 ask_about_missing(row, data["pick"])
         except Choices as question:
@@ -74,15 +74,15 @@ def _build_correction(request: Request, read: Record, motion: UUID) -> Action:
     )
 
 
-@page(verb="meeting.call", post=True)
+@declare_page_access(verb="meeting.call", post=True)
 def count(request: Request, number: str, motion: UUID) -> HttpResponse:
     """Correct a motion's vote figures or, with `?do=reopen`, reopen a motion whose vote was invalid."""
-    meeting = kept(request, number)
-    gate.get(meeting.motions.all(), request.viewer, "read", uuid=motion)
+    meeting = get_managed_meeting_or_404(request, number)
+    gate.get_visible_or_404(meeting.motions.all(), request.viewer, "read", uuid=motion)
     read = record(meeting)
     moved = read.said.motions[str(motion)]
-    reopening = "reopen" in request.POST or requested_action(request) == "reopen"
-    subject = build_subject(
+    reopening = "reopen" in request.POST or get_requested_action(request) == "reopen"
+    subject = build_meeting_subject(
         meeting,
         lambda: {
             "motion": moved,
@@ -93,7 +93,7 @@ def count(request: Request, number: str, motion: UUID) -> HttpResponse:
             "act": uuid4(),
         },
     )
-    if meeting.state not in OVER:
+    if meeting.state not in HELD_STATES:
         subject = replace(subject, url=reverse("deliberation:room", args=[number]))
     if not moved.vote and request.method != "POST":
         return redirect(subject.url)

@@ -14,12 +14,12 @@ from mulin.apps.deliberation.forms.after import AnswerForm
 from mulin.apps.deliberation.models import Opinion, Side
 from mulin.core import gate
 from mulin.core.exports import NOBODY
-from mulin.core.meetings.actions import keeping
+from mulin.core.meetings.actions import batch_meeting_actions
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.views.asked import kept
-from mulin.core.meetings.views.record import link_to
-from mulin.core.pages import Request, page
-from mulin.core.workbench import Action, BulkAction, Cell, ChoiceFilter, Column, Export, Listing, ListView, serve_list
+from mulin.core.meetings.views.asked import get_managed_meeting_or_404
+from mulin.core.meetings.views.record import build_meeting_link
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.workbench import Action, BulkAction, Cell, ChoiceFilter, Column, Export, Listing, ListTab, serve_list
 
 WAITING = "waiting"
 
@@ -32,7 +32,7 @@ def _build_answer_action(request: Request, meeting: Meeting, rows: list[Opinion]
     def answer(form: AnswerForm) -> str:
         number, by, now = meeting.thread.number, request.viewer, timezone.now()
         data = {name: form.cleaned_data[name] for name in ("answer", "reason")}
-        with keeping(number, by=by, now=now):
+        with batch_meeting_actions(number, by=by, now=now):
             for row in rows:
                 actions.answer(number=number, opinion=row.uuid, by=by, now=now, **data)
         following = meeting.opinions.filter(answer="").order_by("at", "pk").first()
@@ -53,11 +53,13 @@ def _build_opinion_cell(row: Opinion) -> Cell:
     return Cell(row.text.text or _("（应本人要求，原话已删除）"), note=f"{row.seat.name} · {row.get_side_display()}")
 
 
-@page(verb="meeting.call", post=True)
+@declare_page_access(verb="meeting.call", post=True)
 def list_opinions(request: Request, number: str) -> HttpResponse:
     """List a hearing's opinions, unanswered ones first."""
-    meeting = kept(request, number)
-    rows = gate.visible(Opinion.objects.filter(meeting=meeting), request.viewer, "read").select_related("text", "seat")
+    meeting = get_managed_meeting_or_404(request, number)
+    rows = gate.filter_visible(Opinion.objects.filter(meeting=meeting), request.viewer, "read").select_related(
+        "text", "seat"
+    )
     titles = dict(meeting.agenda.values_list("order", "title"))
 
     def build_answer_cell(row: Opinion) -> Cell:
@@ -68,9 +70,9 @@ def list_opinions(request: Request, number: str) -> HttpResponse:
     listing = Listing(
         title=_("会上意见"),
         subtitle=number,
-        parent=link_to(meeting),
+        parent=build_meeting_link(meeting),
         rows=rows.order_by(F("answered_at").asc(nulls_first=True), "at", "pk"),
-        views=[ListView(_("全部")), ListView(_("待答复"), f"?answer={WAITING}", rows.filter(answer="").count())],
+        views=[ListTab(_("全部")), ListTab(_("待答复"), f"?answer={WAITING}", rows.filter(answer="").count())],
         filters=[
             ChoiceFilter("item", _("议题"), titles.items(), "order"),
             ChoiceFilter("side", _("立场"), Side.choices),

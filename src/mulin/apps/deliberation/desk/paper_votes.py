@@ -11,20 +11,24 @@ from django.utils.translation import gettext as _
 from mulin.apps.deliberation import actions
 from mulin.apps.deliberation.forms.paper_votes import PaperVoteForm
 from mulin.core.gate import Viewer
-from mulin.core.groups.queries import units_for
+from mulin.core.groups.queries import list_units_for_place
 from mulin.core.meetings import drafts, rules
 from mulin.core.meetings.models import Meeting
 from mulin.core.workbench import Action
 
 
-def build_paper_vote(meeting: Meeting, state: rules.Meeting, by: Viewer, now: datetime) -> dict[str, Action]:
+def build_paper_vote(meeting: Meeting, state: rules.MeetingState, by: Viewer, now: datetime) -> dict[str, Action]:
     """Return the paper vote action keyed by name, or an empty dict if the meeting cannot decide drafts."""
     procedure = state.procedure
-    if state.kind not in drafts.KINDS or procedure is None:
+    if state.kind not in drafts.DRAFT_MEETING_KINDS or procedure is None:
         return {}
-    begun = state.phase in {rules.Phase.NOTICED, rules.Phase.OPEN} and state.starts_at and state.starts_at <= now
+    begun = (
+        state.phase in {rules.MeetingPhase.NOTICED, rules.MeetingPhase.OPEN}
+        and state.starts_at
+        and state.starts_at <= now
+    )
     waiting = {order: item.about for order, item in sorted(state.items.items()) if begun and not item.disposition}
-    found = {order: drafts.find_draft(state.kind, about) for order, about in waiting.items()}
+    found = {order: drafts.find_undecided_draft(state.kind, about) for order, about in waiting.items()}
     motions = {order: draft.motion for order, draft in found.items() if draft}
 
     def build_form(*sent: Any) -> PaperVoteForm:
@@ -35,7 +39,7 @@ def build_paper_vote(meeting: Meeting, state: rules.Meeting, by: Viewer, now: da
             roll=[(str(one.uuid), f"{one.name} {one.person.place.title if one.person else ''}") for one in lines],
             signed_in={seat.listed for seat in state.sitting_seats.values()},
             procedure=procedure,
-            units=units_for(meeting.place_path),
+            units=list_units_for_place(meeting.place_path),
         )
 
     def record(form: PaperVoteForm) -> str:

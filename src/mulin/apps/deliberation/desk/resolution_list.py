@@ -17,9 +17,9 @@ from mulin.apps.deliberation.table import resolution_table
 from mulin.core.exports import NOBODY
 from mulin.core.groups.models import Group
 from mulin.core.meetings.views import listing as meetings
-from mulin.core.pages import Request, page
-from mulin.core.places.list_filters import build_level_filters
-from mulin.core.records.days import local_day
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.list_filters import build_exact_place_filters
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,
@@ -28,7 +28,7 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
     build_due_cell,
     serve_list,
@@ -55,7 +55,7 @@ def build_status_cell(row: Resolution) -> Cell:
 
 def find_due_day(row: Resolution) -> date | None:
     """Return the last day of a resolution's next duty, or None; the thread stores the midnight after that day."""
-    return local_day(row.thread.due - timedelta(seconds=1)) if row.thread.due else None
+    return to_local_date(row.thread.due - timedelta(seconds=1)) if row.thread.due else None
 
 
 def _build_title_cell(row: Resolution) -> Cell:
@@ -68,7 +68,7 @@ def _build_owners_cell(row: Resolution) -> Cell:
     return Cell(owners[0] if owners else "", note=_("另有 %(n)s 家") % {"n": len(owners) - 1} if owners[1:] else "")
 
 
-@page(verb="meeting.call")
+@declare_page_access(verb="meeting.call")
 def list_resolutions(request: Request) -> HttpResponse:
     """List the resolutions of the places where the viewer runs meetings."""
     viewer, now = request.viewer, timezone.now()
@@ -90,21 +90,23 @@ def list_resolutions(request: Request) -> HttpResponse:
         rows=rows.prefetch_related("duties__owner"),
         views=[
             *meetings.build_state_views(rows, running),
-            ListView(_("逾期"), f"?state={queries.LATE}", in_states(rows, [queries.LATE]).count()),
+            ListTab(_("逾期"), f"?state={queries.LATE}", in_states(rows, [queries.LATE]).count()),
         ],
         filters=[
             SearchFilter(_("内容或编号"), ["text", "thread__number"], storable=True),
             ChoiceFilter("state", _("状态"), states, apply=in_states),
             ChoiceFilter("unit", _("承办单位"), [(unit.uuid, unit.title) for unit in units], apply=of_units),
-            *build_level_filters(viewer, "meeting.call"),
+            *build_exact_place_filters(viewer, "meeting.call"),
             DateFilter(_("通过日期"), "passed_at__date"),
         ],
         columns=[
             Column(_("决议"), _build_title_cell),
             Column(_("状态"), build_status_cell, sort="state"),
             Column(_("承办单位"), _build_owners_cell),
-            Column(_("通过日期"), lambda row: local_day(row.passed_at), sort="passed_at"),
-            Column(_("办理时限"), lambda row: build_due_cell(find_due_day(row), local_day(now)), sort="thread__due"),
+            Column(_("通过日期"), lambda row: to_local_date(row.passed_at), sort="passed_at"),
+            Column(
+                _("办理时限"), lambda row: build_due_cell(find_due_day(row), to_local_date(now)), sort="thread__due"
+            ),
         ],
         key="thread__number",
         export=Export(NOBODY, resolution_table),

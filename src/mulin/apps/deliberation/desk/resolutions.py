@@ -24,12 +24,12 @@ from mulin.apps.deliberation.queries.resolutions import Shown
 from mulin.apps.deliberation.views.resolutions import resolution_of
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.groups.queries import units_for
-from mulin.core.language import short_day
+from mulin.core.groups.queries import list_units_for_place
+from mulin.core.language import format_short_date
 from mulin.core.meetings import drafts
-from mulin.core.meetings.views.history import Heading, build_history
-from mulin.core.meetings.views.record import Turn
-from mulin.core.pages import Request, page
+from mulin.core.meetings.views.history import Heading, build_thread_timeline
+from mulin.core.meetings.views.record import MeetingNextStep
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, build_due_cell, serve_record
 
 State = Resolution.State
@@ -74,7 +74,9 @@ def _build_actions(held: Shown, by: Viewer) -> dict[str, Action]:
     row, waiting, reportable = held.resolution, _list_waiting(held), _list_reportable(held)
     how: dict[str, Any] = {"number": row.thread.number, "by": by, "now": timezone.now()}
     duties, unposted = [one.duty for one in held.duties], row.state == State.PASSED
-    written = [(str(duty.uuid), f"{duty.what} · {duty.owner.title} · {short_day(duty.due_on)}") for duty in duties]
+    written = [
+        (str(duty.uuid), f"{duty.what} · {duty.owner.title} · {format_short_date(duty.due_on)}") for duty in duties
+    ]
     matters = [(thread.number, f"{thread.number} {thread.title}"[:80]) for thread in held.matters]
     action = partial(Action, group=_("办理"))
 
@@ -86,7 +88,7 @@ def _build_actions(held: Shown, by: Viewer) -> dict[str, Action]:
         "duty": action(
             _("新增分工"),
             lambda form: actions.set_duty(**how, **form.cleaned_data),
-            lambda *sent: DutyForm(*sent, units=units_for(row.place_path), matters=matters),
+            lambda *sent: DutyForm(*sent, units=list_units_for_place(row.place_path), matters=matters),
             offered=unposted,
             note=_("分工会公开。张贴公示以后不能再修改。"),
             icon="plus",
@@ -162,7 +164,7 @@ def _list_links(row: Resolution) -> dict[str, Link]:
     return links
 
 
-def _find_turn(held: Shown, offered: set[str], links: dict[str, Link]) -> Turn | None:
+def _find_turn(held: Shown, offered: set[str], links: dict[str, Link]) -> MeetingNextStep | None:
     row = held.resolution
     own = {
         "answer": _("答复公示期间收到的异议，全部答复后决议才能生效。"),
@@ -171,19 +173,23 @@ def _find_turn(held: Shown, offered: set[str], links: dict[str, Link]) -> Turn |
         "force": _("公示期已满，请确认生效。"),
     }
     if name := next((name for name in own if name in offered), ""):
-        return Turn(name, own[name])
+        return MeetingNextStep(name, own[name])
     if row.state == State.POSTED and row.posted_until:
-        text = _("公示到%(day)s，收到异议请及时登记。") % {"day": short_day(row.posted_until)}
-        return Turn(links["object"], text, waits=True)
-    if row.state == State.IN_FORCE and (step := drafts.find_step(row.meeting.kind, row.thread.number)):
-        return Turn(Link(step.label, step.href, "check"), step.text)
+        text = _("公示到%(day)s，收到异议请及时登记。") % {"day": format_short_date(row.posted_until)}
+        return MeetingNextStep(links["object"], text, waits=True)
+    if row.state == State.IN_FORCE and (step := drafts.find_draft_next_step(row.meeting.kind, row.thread.number)):
+        return MeetingNextStep(Link(step.label, step.href, "check"), step.text)
     if row.state == State.IN_FORCE:
         owing = dict.fromkeys(one.duty.owner.title for one in held.duties if one.standing in {"now", "late", "again"})
-        return Turn("done", _("等待承办单位办结：%(units)s。") % {"units": _("、").join(owing)}, waits=True)
-    return Turn("", _("各项分工都已有结果，等待居民评议。"), waits=True) if row.state == State.DELIVERED else None
+        return MeetingNextStep("done", _("等待承办单位办结：%(units)s。") % {"units": _("、").join(owing)}, waits=True)
+    return (
+        MeetingNextStep("", _("各项分工都已有结果，等待居民评议。"), waits=True)
+        if row.state == State.DELIVERED
+        else None
+    )
 
 
-def _build_context(held: Shown, turn: Turn | None) -> dict[str, Any]:
+def _build_context(held: Shown, turn: MeetingNextStep | None) -> dict[str, Any]:
     row, today = held.resolution, timezone.localdate()
     names = (_("通过"), _("公示"), _("办理"), pgettext("history", "办结"), _("评议"))
     return {
@@ -193,15 +199,15 @@ def _build_context(held: Shown, turn: Turn | None) -> dict[str, Any]:
         "steps": [step._replace(name=name) for step, name in zip(held.steps, names, strict=False)],
         "due": build_due_cell(find_due_day(row), today),
         "duties": [(one, build_due_cell(one.duty.due_on, today)) for one in held.duties],
-        "history": build_history(row.thread, HEADINGS),
+        "history": build_thread_timeline(row.thread, HEADINGS),
     }
 
 
-@page(verb="meeting.call", post=True)
+@declare_page_access(verb="meeting.call", post=True)
 def show_resolution(request: Request, number: str, what: str = "") -> HttpResponse:
     """Show a resolution's staff page and run its actions; `what` names an action in the page's former URL."""
     viewer, row = request.viewer, resolution_of(request, number)
-    gate.need(viewer, "keep", row)
+    gate.require_permission(viewer, "keep", row)
     held, url = queries.shown(row, viewer, now=timezone.now()), reverse("deliberation:resolution_desk", args=[number])
     found, links = _build_actions(held, viewer), _list_links(row)
     # Links to an action's former URL lead to the record; forms posted there are still accepted.

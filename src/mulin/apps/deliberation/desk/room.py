@@ -21,18 +21,18 @@ from mulin.apps.deliberation.models import Count, Side
 from mulin.apps.deliberation.queries.room import Standing, standing
 from mulin.core import gate, offline
 from mulin.core.gate import Viewer
-from mulin.core.groups.queries import units_for
+from mulin.core.groups.queries import list_units_for_place
 from mulin.core.meetings import beforehand
 from mulin.core.meetings.actions import AlreadyThere
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.queries import left_out
-from mulin.core.offline import Shell
-from mulin.core.pages import Request, page
+from mulin.core.meetings.queries import describe_roll_shortfall
+from mulin.core.offline import OfflineShell
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.models import Entry, Thread
 from mulin.core.refusals import Refusal
-from mulin.core.submit import WRONG
+from mulin.core.submit import INVALID_FORM_STATUS
 
-SHELL = Shell(
+SHELL = OfflineShell(
     "room",
     "deliberation:room_shell",
     "^/desk/meetings/[^/]+/room/$",
@@ -51,8 +51,8 @@ class Fresh:
 def _kept(request: Request, number: str) -> tuple[Meeting, Viewer]:
     viewer = request.viewer
     rows = Meeting.objects.select_related("thread", "place")
-    row = gate.get(rows, viewer, "read", thread__number=number)
-    gate.need(viewer, "keep", row)
+    row = gate.get_visible_or_404(rows, viewer, "read", thread__number=number)
+    gate.require_permission(viewer, "keep", row)
     return row, viewer
 
 
@@ -89,22 +89,22 @@ def _show(
         "elections": Thread.objects.filter(kind="election", number__in=heard).values_list("number", flat=True),
         "meeting": row,
         "procedure": room.state.procedure,
-        "left_out": left_out(room.state) if room.phase == "before" else "",
-        "sent": beforehand.sent(row, viewer) if room.phase in {"before", "open"} else [],
+        "left_out": describe_roll_shortfall(room.state) if room.phase == "before" else "",
+        "sent": beforehand.list_pre_meeting_input(row, viewer) if room.phase in {"before", "open"} else [],
         "usual": _usual(room),
         "typed": typed,
         "here": reverse("deliberation:room", args=[row.thread.number]),
         "fresh": Fresh(),
         "sides": Side.choices,
         "ballots": _ballots(typed.get("count", {})),
-        "units": units_for(row.place_path) if room.phase in {"before", "open"} else (),
+        "units": list_units_for_place(row.place_path) if room.phase in {"before", "open"} else (),
         "owner": viewer.ref.removeprefix("login:"),
         "on": request.GET.get("on", ""),
     }
-    return render(request, "deliberation/room.html", context, status=WRONG if typed else 200)
+    return render(request, "deliberation/room.html", context, status=INVALID_FORM_STATUS if typed else 200)
 
 
-@page(verb="meeting.call")
+@declare_page_access(verb="meeting.call")
 def room(request: Request, number: str) -> HttpResponse:
     """Show the meeting room page in its current state."""
     return _show(request, *_kept(request, number), _item(request.GET.get("item")))
@@ -150,7 +150,7 @@ def _program(request: Request) -> bool:
     return request.headers.get("Accept") == "application/json"
 
 
-@page(verb="meeting.call", get=False, post=True)
+@declare_page_access(verb="meeting.call", get=False, post=True)
 def act(request: Request, number: str, what: str) -> HttpResponse:
     """Run one act of the meeting room; a device gets JSON (200, or 422 with the reason), a form gets the page."""
     row, viewer = _kept(request, number)
@@ -159,7 +159,7 @@ def act(request: Request, number: str, what: str) -> HttpResponse:
     came = _do(request, row, viewer, what)
     if _program(request):
         answer = {"said": came.said, "seat": came.seat} if isinstance(came, Done) else came
-        return JsonResponse(answer, status=200 if isinstance(came, Done) else WRONG)
+        return JsonResponse(answer, status=200 if isinstance(came, Done) else INVALID_FORM_STATUS)
     item = _item(request.POST.get("item"))
     if isinstance(came, Done):
         messages.success(request, came.said)
@@ -177,7 +177,7 @@ def _form(request: Request, what: str) -> str:
     return {"back": "went", "chair": "went", "withdraw": "reword"}.get(what, what)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def who(request: Request, number: str) -> HttpResponse:
     """Return the login, CSRF token, entry count and server time, which a device checks before showing or sending."""
     viewer = request.viewer
@@ -196,13 +196,13 @@ def who(request: Request, number: str) -> HttpResponse:
     return answer
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def shell(request: Request) -> HttpResponse:
     """Show the room page that a device caches for offline use; it holds no personal data."""
     return render(request, "deliberation/room_shell.html")
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def worker(request: Request) -> HttpResponse:
     """Serve the service worker of the meeting room pages."""
-    return offline.worker(request, SHELL)
+    return offline.serve_service_worker(request, SHELL)

@@ -63,9 +63,9 @@ class Sent:
         return {"number": self.number, "by": self.by, "now": self.now, "at": self.at, "act": self.act}
 
     @cached_property
-    def state(self) -> rules.Meeting:
+    def state(self) -> rules.MeetingState:
         """Return the meeting's state, computed from its entries."""
-        return meetings.state(self.meeting)
+        return meetings.load_meeting_state(self.meeting)
 
     @property
     def item(self) -> int:

@@ -15,30 +15,34 @@ from mulin.apps.deliberation.forms.after import ReportForm
 from mulin.apps.deliberation.models import Duty, Resolution
 from mulin.core import gate
 from mulin.core.meetings.actions import answer_invitation
-from mulin.core.meetings.forms.preparing import AnswerForm
+from mulin.core.meetings.forms.preparing import InvitationAnswerForm
 from mulin.core.meetings.models import Invitation
-from mulin.core.pages import Request, page
-from mulin.core.refusals import need
-from mulin.core.retelling import retold
-from mulin.core.workbench import Action, Link, Record, Subject, serve_action, serve_record
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.refusals import require
+from mulin.core.retelling import translate_stored_text
+from mulin.core.workbench import Action, ActionSubject, Link, Record, serve_action, serve_record
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def invitation(request: Request, uuid: UUID) -> HttpResponse:
     """Record whether an invitee attends a meeting, sends somebody else or declines."""
     by, now = request.viewer, timezone.now()
-    row = gate.get(Invitation.objects.select_related("meeting__thread", "unit", "office"), by, "answer", uuid=uuid)
+    row = gate.get_visible_or_404(
+        Invitation.objects.select_related("meeting__thread", "unit", "office"), by, "answer", uuid=uuid
+    )
     meeting, number = row.meeting, row.meeting.thread.number
     when = meeting.starts_at.isoformat() if meeting.starts_at else ""
 
-    def answer(form: AnswerForm) -> None:
+    def answer(form: InvitationAnswerForm) -> None:
         # The form carries the start time it showed, so nobody accepts a meeting that has since been moved.
-        need(request.POST.get("when", when) == when, _("您打开以后，开会的时间改了。请看过新的时间再答复。"))
+        require(request.POST.get("when", when) == when, _("您打开以后，开会的时间改了。请看过新的时间再答复。"))
         answer_invitation(number=number, invited=uuid, by=by, now=now, **form.cleaned_data)
 
-    subject = Subject(
-        title=retold(meeting.title),
-        url=reverse("meetings:keep" if gate.may(by, "keep", meeting) else "deliberation:meeting", args=[number]),
+    subject = ActionSubject(
+        title=translate_stored_text(meeting.title),
+        url=reverse(
+            "meetings:keep" if gate.has_permission(by, "keep", meeting) else "deliberation:meeting", args=[number]
+        ),
         number=number,
         facts="deliberation/invitation_facts.html",
         context=lambda: {"invitation": row, "meeting": meeting, "when": when},
@@ -46,7 +50,7 @@ def invitation(request: Request, uuid: UUID) -> HttpResponse:
     action = Action(
         _("答复会议邀请"),
         answer,
-        partial(AnswerForm, initial={"answer": row.answer}),
+        partial(InvitationAnswerForm, initial={"answer": row.answer}),
         note=_("答复会显示在会议的公开页面上。"),
         success=_("答复已登记。"),
         button=_("提交答复"),
@@ -55,13 +59,15 @@ def invitation(request: Request, uuid: UUID) -> HttpResponse:
     return serve_action(request, subject, action)
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def duty(request: Request, uuid: UUID) -> HttpResponse:
     """Report a duty that belongs to no matter as done; a duty that cannot be reported now is only shown."""
     by, now = request.viewer, timezone.now()
-    row = gate.get(Duty.objects.select_related("resolution__thread", "owner"), by, "report", uuid=uuid, number="")
+    row = gate.get_visible_or_404(
+        Duty.objects.select_related("resolution__thread", "owner"), by, "report", uuid=uuid, number=""
+    )
     number = row.resolution.thread.number
-    keeps = gate.may(by, "keep", row.resolution)
+    keeps = gate.has_permission(by, "keep", row.resolution)
     record = Record(
         title=row.what,
         url=reverse("deliberation:resolution_desk" if keeps else "deliberation:resolution", args=[number]),

@@ -11,9 +11,9 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.actions.paper_votes import PaperVote
 from mulin.apps.deliberation.forms.after import Choices, offer
-from mulin.core.fields import AreaField, TokenForm, WholeField
+from mulin.core.fields import AreaField, TokenForm, WholeNumberField
 from mulin.core.groups.models import Group
-from mulin.core.meetings.rules import Count, Procedure
+from mulin.core.meetings.rules import ChannelCount, Procedure
 from mulin.core.meetings.rules.wording import CHANNEL
 
 CHOOSE, MOST = ("", _("请选择")), 100_000
@@ -34,10 +34,10 @@ class PaperVoteForm(TokenForm):
     seconder = forms.TypedChoiceField(label=_("附议人"), coerce=UUID)
     aside = forms.TypedChoiceField(label=_("回避的人"), coerce=UUID, required=False, empty_value=None)
     channel = forms.ChoiceField(label=_("表决方式"))
-    yes = WholeField(label=_("赞成"), min_value=0, max_value=MOST)
-    no = WholeField(label=_("反对"), min_value=0, max_value=MOST)
-    abstain = WholeField(label=_("弃权"), min_value=0, max_value=MOST, required=False)
-    invalid = WholeField(label=_("无效票"), min_value=0, max_value=MOST, required=False)
+    yes = WholeNumberField(label=_("赞成"), min_value=0, max_value=MOST)
+    no = WholeNumberField(label=_("反对"), min_value=0, max_value=MOST)
+    abstain = WholeNumberField(label=_("弃权"), min_value=0, max_value=MOST, required=False)
+    invalid = WholeNumberField(label=_("无效票"), min_value=0, max_value=MOST, required=False)
     area = AreaField(label=_("参与表决的面积（平方米）"))
     area_yes = AreaField(label=_("赞成的面积（平方米）"))
     owner = forms.ChoiceField(label=_("通过后的承办单位"), required=False)
@@ -80,7 +80,7 @@ class PaperVoteForm(TokenForm):
             present=[UUID(name) for name in self.expected if (name in ticked) != absent],
             mover=said["mover"],
             seconder=said["seconder"],
-            count=Count(said["channel"], **figures),
+            count=ChannelCount(said["channel"], **figures),
             aside=said["aside"],
             owner=self.units.get(said["owner"]),
         )

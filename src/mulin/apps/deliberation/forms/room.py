@@ -12,8 +12,8 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.models import Count as StoredCount
 from mulin.apps.deliberation.models import Side
-from mulin.core.fields import AreaField, MomentField, WholeField
-from mulin.core.meetings.rules import Count
+from mulin.core.fields import AreaField, MomentField, WholeNumberField
+from mulin.core.meetings.rules import ChannelCount
 from mulin.core.meetings.rules.procedure import CHANNELS
 
 SIGNS = {"+": Side.FOR, "-": Side.AGAINST, "?": Side.ASK}
@@ -28,7 +28,7 @@ class ActForm(forms.Form):
 
     act = forms.UUIDField(required=False)
     at = MomentField(required=False)
-    item = WholeField(required=False, min_value=0, max_value=999)
+    item = WholeNumberField(required=False, min_value=0, max_value=999)
 
 
 class WhoForm(ActForm):
@@ -88,7 +88,7 @@ class SayForm(WhoForm):
     side = forms.ChoiceField(label=_("哪一边"), required=False, choices=[("", ""), *Side.choices])
     how = forms.ChoiceField(required=False, choices=[(one, one) for one in ("", "speech", "opinion", "remark", "hand")])
     usual = forms.ChoiceField(required=False, choices=[(one, one) for one in ("", "speech", "opinion", "remark")])
-    seconds = WholeField(required=False, min_value=0, max_value=86_400)
+    seconds = WholeNumberField(required=False, min_value=0, max_value=86_400)
 
     def clean(self) -> dict[str, Any]:
         """Read the speaker's side from a trailing sign: `7+` is for, `7-` against, `7?` a question."""
@@ -130,18 +130,20 @@ class CountForm(ActForm):
                     "min_value": _("票数不能小于 0。"),
                     "max_value": _("票数太大了。"),
                 }
-                field = WholeField(label=label, required=False, min_value=0, max_value=MOST_VOTES, error_messages=wrong)
+                field = WholeNumberField(
+                    label=label, required=False, min_value=0, max_value=MOST_VOTES, error_messages=wrong
+                )
                 self.fields[f"{channel}_{name}"] = field
 
     def clean(self) -> dict[str, Any]:
-        """Build a `Count` for each voting method that has a figure."""
+        """Build a `ChannelCount` for each voting method that has a figure."""
         data = self.cleaned_data
 
         def given(channel: str, name: str) -> int:
             return data.get(f"{channel}_{name}") or 0
 
         data["counts"] = [
-            Count(
+            ChannelCount(
                 channel,
                 yes=given(channel, "yes"),
                 no=given(channel, "no"),
@@ -161,7 +163,7 @@ class CountForm(ActForm):
 class CorrectionForm(CountForm):
     """The form for corrected vote figures and the reason; `based_on` counts earlier corrections at page load."""
 
-    based_on = WholeField(required=False, min_value=0)
+    based_on = WholeNumberField(required=False, min_value=0)
     reason = forms.CharField(label=_("更正原因（公开）"), max_length=200)
 
     def __init__(self, *args: Any, channels: Sequence[str], **kwargs: Any) -> None:
@@ -189,7 +191,7 @@ class SlipsForm(ActForm):
 class SlipForm(SlipsForm):
     """The form for correcting one ballot on spending options."""
 
-    slip = WholeField(min_value=1, max_value=MOST_VOTES, error_messages={"required": _("请写改第几张。")})
+    slip = WholeNumberField(min_value=1, max_value=MOST_VOTES, error_messages={"required": _("请写改第几张。")})
 
 
 class OptionsForm(ActForm):
@@ -197,7 +199,7 @@ class OptionsForm(ActForm):
 
     money = forms.CharField(max_length=40, error_messages={"required": _("请写一共有多少。")})
     text = forms.CharField(required=False, max_length=4000)
-    most = WholeField(required=False, min_value=0, max_value=MOST_VOTES)
+    most = WholeNumberField(required=False, min_value=0, max_value=MOST_VOTES)
     anew = forms.BooleanField(required=False)
 
 
@@ -207,7 +209,7 @@ class AppraiseForm(WhoForm):
     duty = forms.UUIDField()
     heard = forms.BooleanField(required=False)
     solved = forms.BooleanField(required=False)
-    satisfied = WholeField(min_value=1, max_value=5, error_messages={"required": _("满意程度请选 1 到 5。")})
+    satisfied = WholeNumberField(min_value=1, max_value=5, error_messages={"required": _("满意程度请选 1 到 5。")})
 
 
 class ResultForm(ActForm):

@@ -9,9 +9,9 @@ from django.utils.translation import gettext as _
 from mulin.apps.deliberation.models import Resolution
 from mulin.apps.deliberation.paper.frame import Frame, short, when
 from mulin.apps.deliberation.queries.meeting import Owed, Shown, Topic
-from mulin.core.language import in_english, short_day
+from mulin.core.language import format_short_date, is_english_active
 from mulin.core.meetings.rules.statutory import POSTING_DAYS
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 
 # The results of consultations hang as long as decisions (Residents' Committees Law, article 34).
@@ -20,7 +20,9 @@ ON_THE_BOARD = ("talk", "council", "hearing")
 
 def _who_does_what(owed: Sequence[Owed]) -> typeset.Table:
     columns = [typeset.Column(_("做什么"), 5), typeset.Column(_("谁来做"), 5), typeset.Column(_("到哪天"), 4)]
-    return typeset.Table(columns, [(one.duty.what, one.duty.owner.title, short_day(one.duty.due_on)) for one in owed])
+    return typeset.Table(
+        columns, [(one.duty.what, one.duty.owner.title, format_short_date(one.duty.due_on)) for one in owed]
+    )
 
 
 def _posting(row: Resolution) -> Iterator[typeset.Block]:
@@ -28,7 +30,9 @@ def _posting(row: Resolution) -> Iterator[typeset.Block]:
     if row.state == Resolution.State.REVOKED:
         yield typeset.Framed(_("这个决议撤销了"), short(row.revoked_why), tone="warm")
     elif row.state in {Resolution.State.PASSED, Resolution.State.POSTED}:
-        until = _("公示到 %(day)s") % {"day": short_day(row.posted_until)} if row.posted_until else _("张贴公示")
+        until = (
+            _("公示到 %(day)s") % {"day": format_short_date(row.posted_until)} if row.posted_until else _("张贴公示")
+        )
         yield typeset.Framed(until, _("有异议可以到窗口说、写条子，或者在网上提。每条都答复了，决议才生效。"))
         for reason in dict.fromkeys(
             row.objections.exclude(answer="").order_by("order").values_list("reason", flat=True)
@@ -101,7 +105,7 @@ def promises(shown: Shown, frame: Frame) -> typeset.Poster:
         typeset.Column(_("做到了没有"), 4),
     ]
     rows = [
-        (one.duty.what, f"{short_day(one.duty.due_on)} {one.duty.owner.title}", _kept(one))
+        (one.duty.what, f"{format_short_date(one.duty.due_on)} {one.duty.owner.title}", _kept(one))
         for topic in shown.topics
         for one in topic.owed
     ]
@@ -115,7 +119,11 @@ def promises(shown: Shown, frame: Frame) -> typeset.Poster:
 
 def _kept(one: Owed) -> str:
     done = one.duty.done_at
-    said = f"{one.label}{_('，')}{short_day(local_day(done))}" if done and one.standing == "done" else one.label
+    said = (
+        f"{one.label}{_('，')}{format_short_date(to_local_date(done))}"
+        if done and one.standing == "done"
+        else one.label
+    )
     if not one.judged:
         return said
     return said + _("；%(n)s 位评了，%(solved)s 位说解决了") % {"n": one.judged, "solved": one.solved}
@@ -135,5 +143,5 @@ def _poster(shown: Shown, frame: Frame, kind: str, title: str, blocks: Sequence[
         scan=_("扫码看全文和进度"),
         day_code=frame.day_code,
         number=meeting.thread.number,
-        english=in_english(),
+        english=is_english_active(),
     )

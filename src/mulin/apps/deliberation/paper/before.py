@@ -9,10 +9,10 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.paper.frame import Frame, short, when
 from mulin.apps.deliberation.queries.meeting import Shown
-from mulin.core.language import in_english
+from mulin.core.language import is_english_active
 from mulin.core.meetings.models import Capacity, Listed
-from mulin.core.meetings.rules import Item, Procedure
-from mulin.core.meetings.rules.wording import speech_minutes
+from mulin.core.meetings.rules import AgendaItemState, Procedure
+from mulin.core.meetings.rules.wording import format_speaking_time
 from mulin.engines import typeset
 
 FIRST_PAGE, PAGE, SPARE = 17, 20, 4  # rows to sign on: on a page, and left for whoever is not on the list
@@ -41,14 +41,14 @@ def how_to_speak(procedure: Procedure | None) -> str:
     """Describe a procedure's limits on speaking, and how to be heard without attending."""
     said = []
     if procedure and procedure.speeches_each and procedure.speech_seconds:
-        facts = {"times": procedure.speeches_each, "minutes": speech_minutes(procedure)}
+        facts = {"times": procedure.speeches_each, "minutes": format_speaking_time(procedure)}
         said.append(_("每人就一个动议最多说 %(times)s 次，每次 %(minutes)s 分钟，没说过的先说。") % facts)
     elif procedure and procedure.speech_seconds:
-        said.append(_("每人一次说 %(minutes)s 分钟，没说过的先说。") % {"minutes": speech_minutes(procedure)})
+        said.append(_("每人一次说 %(minutes)s 分钟，没说过的先说。") % {"minutes": format_speaking_time(procedure)})
     return "".join([*said, _("来不了的打值班电话，我们替您带话。")])
 
 
-def _purpose(item: Item) -> str:
+def _purpose(item: AgendaItemState) -> str:
     told = {
         "inform": _("通报一下"),
         "hear": _("听一听大家的意见"),
@@ -93,7 +93,7 @@ def notice(shown: Shown, frame: Frame, *, paper: Literal["A4", "A3"] = "A4") -> 
         day_code=frame.day_code,
         number=meeting.thread.number,
         paper=paper,
-        english=in_english(),
+        english=is_english_active(),
     )
 
 
@@ -120,13 +120,13 @@ def agenda(shown: Shown, frame: Frame) -> typeset.Record:
         day=frame.day,
         link=frame.link,
         scan=_("扫码看这个会"),
-        english=in_english(),
+        english=is_english_active(),
     )
 
 
 def rules_in_words(procedure: Procedure) -> str:
     """Describe a procedure's quorum and required majority in words."""
-    said = [procedure.title_en if in_english() else procedure.title]
+    said = [procedure.title_en if is_english_active() else procedure.title]
     if procedure.quorum:
         share = {"of": procedure.quorum.of, "out_of": procedure.quorum.out_of}
         more = procedure.quorum.strictly
@@ -164,7 +164,7 @@ def sign_in(shown: Shown, frame: Frame, roll: Sequence[Listed]) -> typeset.ListS
         row_mm=12,
         link=frame.link,
         scan=meeting.thread.number,
-        english=in_english(),
+        english=is_english_active(),
     )
 
 

@@ -8,9 +8,9 @@ from datetime import date, datetime
 from django.utils import dateformat
 from django.utils.translation import gettext as _
 
-from mulin.core.language import in_english
+from mulin.core.language import is_english_active
 from mulin.core.meetings.models import Meeting
-from mulin.core.places.queries import duty_phone, street
+from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.core.records.days import ZONE
 
 
@@ -27,7 +27,7 @@ class Frame:
 
 def frame(meeting: Meeting, *, link: str, day: date, day_code: str = "") -> Frame:
     """Build the header and footer data for a meeting's printouts."""
-    return Frame(meeting.place.title, duty_phone(meeting.place, street()), link, day, day_code)
+    return Frame(meeting.place.title, choose_duty_phone(meeting.place, find_subdistrict()), link, day, day_code)
 
 
 LONGEST_ON_THE_WALL = 600
@@ -44,7 +44,7 @@ def when(at: datetime | None, until: datetime | None = None) -> str:
     if at is None:
         return ""
     local = at.astimezone(ZONE)
-    day = dateformat.format(local, "l j F Y" if in_english() else "Y年n月j日 l")
+    day = dateformat.format(local, "l j F Y" if is_english_active() else "Y年n月j日 l")
     if until is None:
         return f"{day} {local:%H:%M}"
     return _("%(day)s %(from)s 至 %(until)s") % {

@@ -6,16 +6,16 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.paper.frame import Frame
 from mulin.apps.deliberation.rules.minutes import read
-from mulin.core.language import in_english, short_day
+from mulin.core.language import format_short_date, is_english_active
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Meeting
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 
 LONGEST_TITLE, LONGEST_FACT = 120, 2000  # what is longer was written as a paragraph, and is printed as one
 
 
-def minutes(meeting: Meeting, state: rules.Meeting, text: str, frame: Frame) -> typeset.Record:
+def minutes(meeting: Meeting, state: rules.MeetingState, text: str, frame: Frame) -> typeset.Record:
     """Build the printout of one version of a meeting's minutes."""
     found = read(text)
     blocks: list[typeset.Block] = []
@@ -32,7 +32,10 @@ def minutes(meeting: Meeting, state: rules.Meeting, text: str, frame: Frame) -> 
         blocks += [typeset.Heading(part.heading)] if part.heading else []
         blocks += [typeset.Paragraph(paragraph) for paragraph in part.paragraphs]
     for one in state.annotations:
-        blocks += [typeset.Heading(_("补充说明")), typeset.Paragraph(f"{short_day(local_day(one.at))}　{one.text}")]
+        blocks += [
+            typeset.Heading(_("补充说明")),
+            typeset.Paragraph(f"{format_short_date(to_local_date(one.at))}　{one.text}"),
+        ]
     blocks.append(typeset.Signing([_("主持人"), _("记录人"), _("到会的人"), _("到会的人")]))
     return typeset.Record(
         community=frame.community,
@@ -45,15 +48,15 @@ def minutes(meeting: Meeting, state: rules.Meeting, text: str, frame: Frame) -> 
         link=frame.link,
         scan=_("扫码看这个会"),
         proof=_("这份纪要的指纹是 %(sha256)s") % {"sha256": state.minutes.sha256[:24]} if state.minutes else "",
-        english=in_english(),
+        english=is_english_active(),
     )
 
 
-def standing(state: rules.Meeting) -> str:
+def standing(state: rules.MeetingState) -> str:
     """Describe which version of the minutes is posted, or how many attendees signed the confirmed one."""
     if state.confirmed_at and state.minutes:
         facts = {
-            "day": short_day(local_day(state.confirmed_at)),
+            "day": format_short_date(to_local_date(state.confirmed_at)),
             "came": len(state.attendees),
             "signed": len(state.minutes.signed),
             "refused": len(state.minutes.refused),
@@ -66,6 +69,6 @@ def standing(state: rules.Meeting) -> str:
     if state.minutes:
         return _("第 %(n)s 稿，%(day)s公布，还没有确认") % {
             "n": state.minutes.version,
-            "day": short_day(local_day(state.minutes.posted_at)),
+            "day": format_short_date(to_local_date(state.minutes.posted_at)),
         }
     return ""

@@ -8,8 +8,8 @@ from mulin.apps.deliberation.paper.frame import Frame
 from mulin.apps.deliberation.queries.meeting import Shown
 from mulin.apps.deliberation.queries.ticking import Ticked
 from mulin.core import costs
-from mulin.core.language import in_english
-from mulin.core.meetings.rules.wording import speech_minutes
+from mulin.core.language import is_english_active
+from mulin.core.meetings.rules.wording import format_speaking_time
 from mulin.engines import typeset
 from mulin.engines.typeset.ballot import LONGEST_MOTION
 
@@ -25,7 +25,7 @@ def slips(shown: Shown, frame: Frame, *, count: int) -> list[typeset.SmallForm]:
     ]
     rule = _("写好交给工作人员，叫到号再说。")
     if procedure and procedure.speech_seconds:
-        rule += _("一次 %(minutes)s 分钟。") % {"minutes": speech_minutes(procedure)}
+        rule += _("一次 %(minutes)s 分钟。") % {"minutes": format_speaking_time(procedure)}
     return [
         typeset.SmallForm(
             title=_("发言条"),
@@ -82,7 +82,7 @@ def tally(shown: Shown, frame: Frame, motion: str) -> typeset.Record:
         ],
         phone=frame.phone,
         day=frame.day,
-        english=in_english(),
+        english=is_english_active(),
     )
 
 
@@ -90,12 +90,12 @@ def options(shown: Shown, frame: Frame, ticked: Ticked, *, count: int) -> list[t
     """Build anonymous, unnumbered ballots on which members tick an item's spending options."""
     state = ticked.state
     rule = _("一共 %(money)s。想办的，在框里打勾；勾多的先办，钱不够的跳过。不写名字。") % {
-        "money": costs.said(state.money)
+        "money": costs.format_amount(state.money)
     }
     if state.most:
         rule += _("最多勾 %(n)s 项，多了作废。") % {"n": state.most}
     offered = [
-        _("%(name)s（%(title)s）") % {"name": f"{n}. {name}", "title": costs.said(cost)}
+        _("%(name)s（%(title)s）") % {"name": f"{n}. {name}", "title": costs.format_amount(cost)}
         for n, (name, cost) in enumerate(state.options, 1)
     ]
     sheet = typeset.LargePrint(
@@ -106,6 +106,6 @@ def options(shown: Shown, frame: Frame, ticked: Ticked, *, count: int) -> list[t
         phone=frame.phone,
         printed=frame.day,
         points=20,
-        english=in_english(),
+        english=is_english_active(),
     )
     return [sheet] * count

@@ -14,7 +14,7 @@ from mulin.apps.deliberation.queries.room import Moved
 from mulin.apps.deliberation.rules import counting
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Attendance, Meeting, Minutes
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 
 @dataclass(frozen=True)
@@ -32,7 +32,7 @@ class After:
         return self.read.meeting
 
     @property
-    def state(self) -> rules.Meeting:
+    def state(self) -> rules.MeetingState:
         """Return the meeting's state, computed from its entries."""
         return self.read.held
 
@@ -54,7 +54,7 @@ class After:
     @property
     def over(self) -> bool:
         """Return whether the meeting has been held."""
-        return self.state.phase in rules.OVER
+        return self.state.phase in rules.HELD_PHASES
 
     @property
     def confirmed(self) -> bool:
@@ -93,6 +93,6 @@ def after(meeting: Meeting, *, now: datetime) -> After:
         read=read,
         minutes=meeting.minutes.order_by("-version").first() if read.held.minutes else None,
         passed=list(passed.select_related("resolution__thread").order_by("order", "pk")) if read.said.motions else [],
-        today=local_day(now),
+        today=to_local_date(now),
         now=now,
     )

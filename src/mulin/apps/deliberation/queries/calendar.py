@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core import gate
 from mulin.core.calendar_feed import FeedEvent
-from mulin.core.gate import PASSER_BY, Viewer
+from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.meetings.models import Meeting
 
 LISTED = (
@@ -29,7 +29,7 @@ LISTED = (
 
 def _called(viewer: Viewer, within: str) -> QuerySet[Meeting]:
     """Return the visible meetings that have a start time, leaving out those only requested so far."""
-    rows = gate.visible(Meeting.objects.filter(place_path__startswith=within), viewer, "list")
+    rows = gate.filter_visible(Meeting.objects.filter(place_path__startswith=within), viewer, "list")
     return rows.filter(starts_at__isnull=False).select_related("thread", "place").order_by("starts_at", "pk")
 
 
@@ -40,7 +40,7 @@ def between(viewer: Viewer, first: datetime, last: datetime, *, within: str = ""
 
 def list_feed_events(since: datetime, *, within: str = "") -> list[FeedEvent]:
     """Return a calendar event for every meeting from `since` on, the same for every subscriber."""
-    rows = _called(PASSER_BY, within).filter(starts_at__gte=since)
+    rows = _called(ANONYMOUS, within).filter(starts_at__gte=since)
     return [build_feed_event(row) for row in rows.prefetch_related("agenda")]
 
 

@@ -8,17 +8,17 @@ from uuid import UUID
 
 from django.utils.translation import gettext as _
 
-from mulin.core.access.person_lookup import by_card, fits
+from mulin.core.access.person_lookup import find_scanned_or_typed_card, name_matches_typed_text
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Office
-from mulin.core.groups.queries import offices_near
+from mulin.core.groups.queries import list_local_offices
 from mulin.core.meetings import queries as meetings
 from mulin.core.meetings.models import Capacity, Listed, Meeting
-from mulin.core.meetings.queries.identity import resident
+from mulin.core.meetings.queries.identity import find_resident_by_typed_name
 from mulin.core.people.models import Person
 from mulin.core.people.which import MOST
-from mulin.core.places.normal import name_key
-from mulin.core.records.days import local_day
+from mulin.core.places.normal import build_name_key
+from mulin.core.records.days import to_local_date
 
 
 @dataclass(frozen=True)
@@ -43,26 +43,28 @@ class Comer:
 
 def comers(typed: str, meeting: Meeting, viewer: Viewer, now: datetime, *, door: str = "") -> list[Comer]:
     """Return the people who match a name, part of one, initials, a door or a card; entitled ones first, once each."""
-    card = by_card(typed)
+    card = find_scanned_or_typed_card(typed)
     if card is not None:
-        line = meetings.roll(meeting, viewer).filter(person=card.person).first()
+        line = meetings.list_visible_roll(meeting, viewer).filter(person=card.person).first()
         name, listed = (line.name, line.uuid) if line else (card.person.name, None)
         return [Comer(name, "", card.person, listed=listed)]
-    person = resident(f"{typed} {door}", meeting, viewer) if door else None  # refuses a door that is not hers
-    people = [person] if person else meetings.who_may_come(typed, meeting, viewer)
-    holders = _in_office(typed, meeting, local_day(now))
+    person = (
+        find_resident_by_typed_name(f"{typed} {door}", meeting, viewer) if door else None
+    )  # refuses a door that is not hers
+    people = [person] if person else meetings.search_possible_attendees(typed, meeting, viewer)
+    holders = _in_office(typed, meeting, to_local_date(now))
     found = [*_entitled(typed, meeting, viewer, people, holders), *holders]
     known = {comer.person.pk for comer in found if comer.person}
     found += [Comer(one.name, one.place.title, one) for one in people if one.pk not in known]
     if person:
         return [one for one in found if one.person == person][:1]
     if door:
-        at_home = {one.pk for one in meetings.who_may_come(door, meeting, viewer)}
+        at_home = {one.pk for one in meetings.search_possible_attendees(door, meeting, viewer)}
         found = [one for one in found if one.person and one.person.pk in at_home] or [
             one for one in found if not one.person
         ]
-    key = name_key(typed)
-    exact = [one for one in found if name_key(one.name) == key]
+    key = build_name_key(typed)
+    exact = [one for one in found if build_name_key(one.name) == key]
     # One more than the limit, so that the caller can tell when there are too many to offer.
     return (exact or found)[: MOST + 1]
 
@@ -77,18 +79,18 @@ def whereabouts(line: Listed) -> str:
 def _entitled(typed: str, meeting: Meeting, viewer: Viewer, people: list[Person], holders: list[Comer]) -> list[Comer]:
     """Return matches from the meeting's list, leaving out people who are already offered as office holders."""
     by_office = {"capacity__in": (Capacity.COMMITTEE, Capacity.SUPERVISOR), "name__in": [one.name for one in holders]}
-    rows: list[Listed] = list(meetings.roll(meeting, viewer).exclude(**by_office))
+    rows: list[Listed] = list(meetings.list_visible_roll(meeting, viewer).exclude(**by_office))
     return [
         Comer(row.name, f"{row.get_capacity_display()} {whereabouts(row)}".strip(), row.person, listed=row.uuid)
         for row in rows
-        if fits(row.name, typed) or row.person in people
+        if name_matches_typed_text(row.name, typed) or row.person in people
     ]
 
 
 def _in_office(typed: str, meeting: Meeting, day: date) -> list[Comer]:
-    rows = offices_near(meeting.place_path, day).select_related("group", "person")
+    rows = list_local_offices(meeting.place_path, day).select_related("group", "person")
     return [
         Comer(row.holder_name, f"{row.group.title} {_(row.title)}", row.person, office=row)
         for row in rows
-        if fits(row.holder_name, typed)
+        if name_matches_typed_text(row.holder_name, typed)
     ]

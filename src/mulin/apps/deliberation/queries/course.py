@@ -9,7 +9,7 @@ from django.db.models import OuterRef, Q, Subquery
 from mulin.apps.deliberation.models import Remark, Resolution, SeriesStep
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import AgendaItem, Meeting
-from mulin.core.meetings.queries import course
+from mulin.core.meetings.queries import list_related_meetings
 from mulin.core.records.models import Thread
 
 
@@ -30,5 +30,5 @@ def process(meeting: Meeting, numbers: Collection[str], viewer: Viewer) -> list[
     steps = SeriesStep.objects.filter(series__steps__meeting=meeting).values("meeting")
     onward = Thread.objects.filter(number__in=numbers).exclude(continues_in="").values("continues_in")
     later = AgendaItem.objects.filter(about__in=onward).values("meeting")
-    found = course(numbers, viewer, also=Q(pk=meeting.pk) | Q(pk__in=steps) | Q(pk__in=later))
+    found = list_related_meetings(numbers, viewer, also=Q(pk=meeting.pk) | Q(pk__in=steps) | Q(pk__in=later))
     return found if len(found) > 1 else []

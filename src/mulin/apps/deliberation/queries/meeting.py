@@ -27,10 +27,10 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Answer, Attendance, Capacity, Meeting
-from mulin.core.meetings.queries import roll, threads
-from mulin.core.records.days import local_day
+from mulin.core.meetings.queries import get_visible_threads_by_number, list_visible_roll
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Sealed, Thread
-from mulin.core.records.writing import Line, lines_of
+from mulin.core.records.writing import EntryData, load_thread_entries
 
 STANDING_FOR_OTHERS = frozenset({"representatives", "delegates", "members"})
 
@@ -83,7 +83,7 @@ class Topic:
     """An agenda item with its speeches, votes, opinions and duties; `resolutions` are those that have duties."""
 
     order: int
-    item: rules.Item
+    item: rules.AgendaItemState
     thread: Thread | None
     sides: list[tuple[str, list[str]]]
     votes: list[Vote]
@@ -126,13 +126,13 @@ class Shown:
     """The contents of a meeting's public page."""
 
     meeting: Meeting
-    state: rules.Meeting
+    state: rules.MeetingState
     topics: list[Topic]
     present: list[tuple[str, int]]
     powers: list[Power]
     delegates: Delegates | None
     process: list[Meeting]
-    notices: list[tuple[rules.Notice, Attachment | None]]
+    notices: list[tuple[rules.PostedNotice, Attachment | None]]
 
     @property
     def total(self) -> int:
@@ -155,8 +155,8 @@ class Record:
     """A meeting's entries, read once, with the meeting state and room state computed from them."""
 
     meeting: Meeting
-    lines: list[Line]
-    held: rules.Meeting
+    lines: list[EntryData]
+    held: rules.MeetingState
     said: Room
 
     @cached_property
@@ -165,9 +165,9 @@ class Record:
         return list(self.meeting.attendance.select_related("office__group", "unit").order_by("pk"))
 
 
-def record(meeting: Meeting, lines: list[Line] | None = None) -> Record:
+def record(meeting: Meeting, lines: list[EntryData] | None = None) -> Record:
     """Load a meeting's entries and compute its state; pass `lines` if the entries are already loaded."""
-    lines = lines or lines_of(meeting.thread)
+    lines = lines or load_thread_entries(meeting.thread)
     held, said = room.fold(lines)
     return Record(meeting, lines, held, said)
 
@@ -180,10 +180,10 @@ def _texts(read: Record, viewer: Viewer) -> dict[str, str]:
     wanted = Q(uuid__in=[guest.words for guest in read.held.invited.values() if guest.words])
     if read.said.speeches:
         speeches = Speech.objects.filter(meeting=read.meeting, gist__isnull=False)
-        wanted |= Q(pk__in=gate.visible(speeches, viewer, "read").values("gist"))
+        wanted |= Q(pk__in=gate.filter_visible(speeches, viewer, "read").values("gist"))
     if read.said.opinions:
         opinions = Opinion.objects.filter(meeting=read.meeting)
-        wanted |= Q(pk__in=gate.visible(opinions, viewer, "read").values("text"))
+        wanted |= Q(pk__in=gate.filter_visible(opinions, viewer, "read").values("text"))
     rows = Sealed.objects.filter(wanted).exclude(text="")
     return {str(uuid): text for uuid, text in rows.values_list("uuid", "text")}
 
@@ -198,12 +198,12 @@ def _sides(said: Room, order: int, texts: Mapping[str, str]) -> list[tuple[str, 
     return [(title, words) for title, words in found if words]
 
 
-def _account(meeting: rules.Meeting, motion: state.Motion) -> str:
+def _account(meeting: rules.MeetingState, motion: state.Motion) -> str:
     doubt = counting.questioned(meeting, motion)
     return counting.account(meeting, motion) + (_("这次表决要重来：%(why)s") % {"why": doubt} if doubt else "")
 
 
-def _votes(meeting: rules.Meeting, said: Room, order: int) -> list[Vote]:
+def _votes(meeting: rules.MeetingState, said: Room, order: int) -> list[Vote]:
     """Return an item's counted motions in order of voting, so an amendment precedes its main motion."""
     passed = {one.amends for one in said.motions.values() if one.amends and one.state == "passed"}
     found = [
@@ -238,7 +238,7 @@ def _owed(duty: Duty, today: date) -> Owed:
     elif matter == "reopened":
         standing, label = "again", _("没有解决，重新办")
     elif duty.done_at:
-        late = (local_day(duty.done_at) - duty.due_on).days
+        late = (to_local_date(duty.done_at) - duty.due_on).days
         standing, label = "done", _("办完了")
         if late > 0:
             label = ngettext("办完了，晚了 %(n)s 天", "办完了，晚了 %(n)s 天", late) % {"n": late}
@@ -265,7 +265,7 @@ def with_judgements(condition: Q) -> list[Duty]:
     return list(rows.select_related("resolution__thread", "resolution__motion", "owner").order_by("due_on", "pk"))
 
 
-def _files(meeting: Meeting, held: rules.Meeting) -> dict[str, Attachment]:
+def _files(meeting: Meeting, held: rules.MeetingState) -> dict[str, Attachment]:
     """Return a meeting's reading material and the photos of its posted notices, by SHA-256."""
     wanted = {one.photo for one in held.notices if one.photo}
     wanted.update(sha256 for item in held.items.values() for sha256 in item.files)
@@ -275,12 +275,12 @@ def _files(meeting: Meeting, held: rules.Meeting) -> dict[str, Attachment]:
     return {row.sha256: row for row in rows}
 
 
-def _present(held: rules.Meeting) -> list[tuple[str, int]]:
+def _present(held: rules.MeetingState) -> list[tuple[str, int]]:
     found = Counter(seat.capacity for seat in held.sitting_seats.values())
     return [(str(label), found[code]) for code, label in Capacity.choices if found[code]]
 
 
-def _powers(held: rules.Meeting, texts: Mapping[str, str]) -> list[Power]:
+def _powers(held: rules.MeetingState, texts: Mapping[str, str]) -> list[Power]:
     """Return the invited offices and units, followed by those that attended uninvited."""
     guests = list(held.invited.values())
     seats = [seat for seat in held.sitting_seats.values() if seat.office or seat.unit]
@@ -301,7 +301,7 @@ def _powers(held: rules.Meeting, texts: Mapping[str, str]) -> list[Power]:
     return [*found, *(Power(names.get(seat.office or seat.unit, ""), asked=False, came=True) for seat in uninvited)]
 
 
-def _names(those: Collection[rules.Invited | rules.Seat]) -> tuple[dict[str, str], dict[str, str]]:
+def _names(those: Collection[rules.InvitationState | rules.Seat]) -> tuple[dict[str, str], dict[str, str]]:
     """Return the names of these offices and units by uuid, and each office's unit, in one query."""
     offices, units = {one.office for one in those if one.office}, {one.unit for one in those if one.unit}
     if not offices and not units:
@@ -310,33 +310,33 @@ def _names(those: Collection[rules.Invited | rules.Seat]) -> tuple[dict[str, str
     rows = Group.objects.filter(Q(uuid__in=units) | Q(offices__uuid__in=offices))
     fields = ("uuid", "name", "name_en", "offices__uuid", "offices__title", "offices__holder_name")
     for unit, name, name_en, office, title, holder in rows.values_list(*fields):
-        names[str(unit)] = language.title(name, name_en)
+        names[str(unit)] = language.choose_localized_name(name, name_en)
         names[str(office)] = f"{names[str(unit)]} {title} {holder}"
         unit_of[str(office)] = str(unit)
     return names, unit_of
 
 
-def _delegates(meeting: Meeting, held: rules.Meeting, *, alone: bool) -> Delegates | None:
+def _delegates(meeting: Meeting, held: rules.MeetingState, *, alone: bool) -> Delegates | None:
     """Summarise a meeting's representatives, if any: always for a hearing, otherwise only with `alone` (print)."""
     if held.procedure is None or held.procedure.eligible not in STANDING_FOR_OTHERS or not held.roll:
         return None
     if not alone and not held.procedure.answer_opinions:
         return None
-    lines = rules.listed(held.procedure, held)
+    lines = rules.list_eligible_roll_lines(held.procedure, held)
     # Read as an anonymous visitor, so that only those who agreed to be named are listed.
-    names = roll(meeting, gate.PASSER_BY).values_list("name", flat=True)
+    names = list_visible_roll(meeting, gate.ANONYMOUS).values_list("name", flat=True)
     return Delegates(len(lines), sum(line.affected for line in lines), list(names))
 
 
 def shown(read: Record, viewer: Viewer, *, now: datetime, alone: bool = False) -> Shown:
     """Build a meeting's public page in a fixed number of queries; `alone` omits linked records, as on paper."""
     meeting, held, said = read.meeting, read.held, read.said
-    today = local_day(now)
+    today = to_local_date(now)
     texts = _texts(read, viewer)
     judged = {one.duty for one in said.appraisals.values()}
     duties = with_judgements(Q(resolution__meeting=meeting) | Q(uuid__in=judged)) if said.motions or judged else []
     numbers = {item.about for item in held.items.values()} | {duty.number for duty in duties}
-    faces, files = ({}, {}) if alone else (threads(numbers, viewer), _files(meeting, held))
+    faces, files = ({}, {}) if alone else (get_visible_threads_by_number(numbers, viewer), _files(meeting, held))
     topics = []
     for order, item in sorted(held.items.items()):
         here = [duty for duty in duties if duty.resolution.meeting_id == meeting.pk and _order(duty) == order]

@@ -13,13 +13,13 @@ from mulin.apps.deliberation.paper.frame import when
 from mulin.apps.deliberation.queries.meeting import Record, Shown, Topic, shown
 from mulin.apps.deliberation.rules.minutes import Part, Text, numeral, write
 from mulin.apps.deliberation.rules.room import VERBS
-from mulin.core.access.naming import names
-from mulin.core.gate import PASSER_BY
-from mulin.core.language import short_day
+from mulin.core.access.naming import get_public_actor_names
+from mulin.core.gate import ANONYMOUS
+from mulin.core.language import format_short_date
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Capacity
-from mulin.core.meetings.rules.moments import clock
-from mulin.core.records.days import local_day
+from mulin.core.meetings.rules.moments import format_clock_time
+from mulin.core.records.days import to_local_date
 
 KEEPING = frozenset({"signed_in", "opened", "disposed", "closed", *VERBS})
 
@@ -35,7 +35,7 @@ def _chair(read: Record) -> str:
 def _recorders(read: Record) -> str:
     """Return the names of the two staff members who recorded most of a meeting, the busier first."""
     actors = Counter(line.actor for line in read.lines if line.verb in KEEPING and line.actor != "system")
-    known = names(actors)
+    known = get_public_actor_names(actors)
     return _("、").join(known[actor] for actor, _n in actors.most_common(2) if actor in known)
 
 
@@ -48,7 +48,7 @@ def _facts(read: Record, page: Shown) -> Iterator[tuple[str, str]]:
     if chair := _chair(read):
         yield _("主持"), chair
     yield _("记录"), _recorders(read)
-    entitled = rules.entitled(state)
+    entitled = rules.count_entitled_voters(state)
     if entitled:
         yield _("应到"), ngettext("%(n)s 人", "%(n)s 人", entitled) % {"n": entitled}
     counts = _("，").join(f"{name} {count}" for name, count in page.present)
@@ -65,7 +65,12 @@ def _facts(read: Record, page: Shown) -> Iterator[tuple[str, str]]:
 
 
 def _broken(at: datetime, entitled: int, present: int) -> str:
-    facts = {"day": short_day(local_day(at)), "time": clock(at), "entitled": entitled, "present": present}
+    facts = {
+        "day": format_short_date(to_local_date(at)),
+        "time": format_clock_time(at),
+        "entitled": entitled,
+        "present": present,
+    }
     return _("%(day)s %(time)s 不足法定人数，应到 %(entitled)s，在场 %(present)s，改期再开") % facts
 
 
@@ -95,7 +100,7 @@ def _paragraphs(topic: Topic) -> Iterator[str]:
         said = _("留到下次：%(text)s") if topic.item.postponed else _("决定：%(text)s")
         yield said % {"text": topic.became}
     for one in topic.owed:
-        facts = {"what": one.duty.what, "owner": one.duty.owner.title, "day": short_day(one.duty.due_on)}
+        facts = {"what": one.duty.what, "owner": one.duty.owner.title, "day": format_short_date(one.duty.due_on)}
         yield _("由%(owner)s在%(day)s以前办好：%(what)s") % facts
 
 
@@ -107,7 +112,7 @@ def draft(read: Record, *, now: datetime) -> str:
 
 def _draft(read: Record, now: datetime) -> str:
     # Minutes are published, so they are drafted from what an anonymous visitor may read.
-    page = shown(read, PASSER_BY, now=now, alone=True)
+    page = shown(read, ANONYMOUS, now=now, alone=True)
     parts = [
         Part(f"{numeral(n)}、{topic.item.title}", tuple(_paragraphs(topic)) or (_("没有记下发言。"),))
         for n, topic in enumerate(page.topics, 1)

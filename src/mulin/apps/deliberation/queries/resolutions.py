@@ -15,13 +15,13 @@ from mulin.apps.deliberation.models import Duty, Resolution, ResolutionObjection
 from mulin.apps.deliberation.queries.meeting import Owed, owed, with_judgements
 from mulin.apps.deliberation.rules import resolution as rules
 from mulin.core import gate
-from mulin.core.access.naming import names
+from mulin.core.access.naming import get_public_actor_names
 from mulin.core.gate import Viewer
-from mulin.core.language import short_day
-from mulin.core.meetings.queries import threads
-from mulin.core.records.days import local_day
+from mulin.core.language import format_short_date
+from mulin.core.meetings.queries import get_visible_threads_by_number
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Thread
-from mulin.core.records.writing import lines_of
+from mulin.core.records.writing import load_thread_entries
 
 WHOLE = ("thread", "meeting__thread", "meeting__place", "motion")
 LATE = "late"
@@ -67,24 +67,24 @@ class Shown:
 
 def resolutions(viewer: Viewer, *, now: datetime, state: str = "", within: str = "") -> QuerySet[Resolution]:
     """Return visible resolutions, latest first; the state `late` selects those in force with an overdue duty."""
-    rows = gate.visible(Resolution.objects.filter(place_path__startswith=within), viewer, "list")
+    rows = gate.filter_visible(Resolution.objects.filter(place_path__startswith=within), viewer, "list")
     if state == LATE:
         explained = ResolvedMatter.objects.filter(state="explained").values("number")
         left = Q(duties__in=Duty.objects.filter(done_at=None).exclude(number__in=explained))
         left |= Q(matters__state="reopened")
-        rows = rows.filter(left, duties__due_on__lt=local_day(now), state=State.IN_FORCE).distinct()
+        rows = rows.filter(left, duties__due_on__lt=to_local_date(now), state=State.IN_FORCE).distinct()
     elif state:
         rows = rows.filter(state=state)
     return rows.select_related("thread", "meeting__place").order_by("-passed_at", "-pk")
 
 
 def _day(at: datetime | None) -> str:
-    return short_day(local_day(at)) if at else ""
+    return format_short_date(to_local_date(at)) if at else ""
 
 
 def steps(row: Resolution, *, undone: bool = False) -> list[Step]:
     """Return a resolution's stages, marking the current one; `undone` means a duty ended as unfeasible."""
-    until = short_day(row.posted_until) if row.posted_until else ""
+    until = format_short_date(row.posted_until) if row.posted_until else ""
     order = [State.PASSED, State.POSTED, State.IN_FORCE, State.DELIVERED, State.EVALUATED]
     ended = _("都有了结果，有的办不了") if undone else _("都办完了")
     names_ = [_("通过"), _("张贴公示"), _("生效，各家去办"), ended, _("大家评议")]
@@ -117,16 +117,16 @@ def votes(row: Resolution) -> str:
 
 def shown(row: Resolution, viewer: Viewer, *, now: datetime) -> Shown:
     """Build the contents of a resolution's page for a viewer."""
-    lines = lines_of(row.thread)
+    lines = load_thread_entries(row.thread)
     state, answers = rules.fold(lines), dict(ResolutionObjection.Answer.choices)
-    known = names({line.actor for line in lines})
+    known = get_public_actor_names({line.actor for line in lines})
     # Objections have their own section on the page, so they are left out of the history.
     story = [Told(line.at, known.get(line.actor, ""), *tell(line)) for line in lines if "objection" not in line.verb]
-    files = gate.visible(Attachment.objects.filter(thread=row.thread), viewer, "read").order_by("pk")
-    matters = threads(state.matters if state else (), viewer)
+    files = gate.filter_visible(Attachment.objects.filter(thread=row.thread), viewer, "read").order_by("pk")
+    matters = get_visible_threads_by_number(state.matters if state else (), viewer)
     raised = state.objections if state else {}
-    objectors = gate.visible(row.objections.all() if raised else row.objections.none(), viewer, "read")
-    duties = owed(with_judgements(Q(resolution=row)), local_day(now))
+    objectors = gate.filter_visible(row.objections.all() if raised else row.objections.none(), viewer, "read")
+    duties = owed(with_judgements(Q(resolution=row)), to_local_date(now))
     return Shown(
         resolution=row,
         steps=steps(row, undone=any(one.standing == "closed" for one in duties)),

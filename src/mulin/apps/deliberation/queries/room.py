@@ -23,9 +23,9 @@ from mulin.core.meetings import drafts
 from mulin.core.meetings import queries as meetings
 from mulin.core.meetings import rules as meeting_rules
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.rules import Headcount, Phase
+from mulin.core.meetings.rules import Headcount, MeetingPhase
 from mulin.core.records.models import Sealed
-from mulin.core.records.writing import lines_of
+from mulin.core.records.writing import load_thread_entries
 
 SHOWN = 20  # notes of an item; all of them stand in the minutes
 SIDES, STATES, ANSWERS = dict(Side.choices), dict(Motion.State.choices), dict(Opinion.Answer.choices)
@@ -90,7 +90,7 @@ class OnItem:
     """An agenda item as the meeting room page shows it, with its queue, motions and notes."""
 
     order: int
-    item: meeting_rules.Item
+    item: meeting_rules.AgendaItemState
     queue: Sequence[Waiting]
     before: Moved | None
     change: Moved | None
@@ -131,7 +131,7 @@ class Standing:
     """The contents of the meeting room page."""
 
     meeting: Meeting
-    state: meeting_rules.Meeting
+    state: meeting_rules.MeetingState
     version: int
     people: Sequence[Sitter]
     items: Sequence[OnItem]
@@ -149,26 +149,26 @@ class Standing:
         return [one for one in self.people if one.here]
 
 
-def stage(state: meeting_rules.Meeting, now: datetime) -> str:
+def stage(state: meeting_rules.MeetingState, now: datetime) -> str:
     """Return the meeting room's phase: wanted, before, open, broken or over.
 
     A meeting without a procedure is open from its announced start.
     """
-    if state.phase is Phase.INQUORATE:
+    if state.phase is MeetingPhase.INQUORATE:
         return "broken"
-    if state.phase is Phase.OPEN:
+    if state.phase is MeetingPhase.OPEN:
         return "open"
-    if state.phase is Phase.NOTICED:
+    if state.phase is MeetingPhase.NOTICED:
         begun = state.procedure is None and state.starts_at is not None and state.starts_at <= now
         return "open" if begun else "before"
-    return "wanted" if state.phase is Phase.WANTED else "over"
+    return "wanted" if state.phase is MeetingPhase.WANTED else "over"
 
 
 def standing(meeting: Meeting, viewer: Viewer, now: datetime, *, item: int = 0) -> Standing:
     """Build the meeting room page, reading entries, names and texts once; `item` is the current agenda item."""
-    lines = lines_of(meeting.thread)
+    lines = load_thread_entries(meeting.thread)
     state, room = rules.fold(lines)
-    procedure = state.procedure or meeting_rules.PLAIN
+    procedure = state.procedure or meeting_rules.NO_PROCEDURE
     people = sitters(meeting, state, viewer, now)
     where = stage(state, now)
     reader = _Reader(state, room, {str(one.uuid): one for one in people}, _words(room), now)
@@ -182,21 +182,21 @@ def standing(meeting: Meeting, viewer: Viewer, now: datetime, *, item: int = 0) 
         people=people,
         items=items,
         now=next((one for one in left if one.order == item), left[0] if left else None),
-        head=meeting_rules.quorum_at(procedure, state, now),
-        lost=meeting_rules.lost_words(procedure, state, now) if where == "open" else "",
-        since=meeting_rules.lost_at(procedure, state, now) if where == "open" else None,
+        head=meeting_rules.compute_headcount_at(procedure, state, now),
+        lost=meeting_rules.describe_missing_quorum(procedure, state, now) if where == "open" else "",
+        since=meeting_rules.find_quorum_lost_time(procedure, state, now) if where == "open" else None,
         hindered=_hindered(state, now) if where == "before" else (),
         phase=where,
         missing=_missing(meeting, state, viewer) if where in {"before", "open"} else (),
     )
 
 
-def _missing(meeting: Meeting, state: meeting_rules.Meeting, viewer: Viewer) -> list[tuple[UUID, str, str]]:
+def _missing(meeting: Meeting, state: meeting_rules.MeetingState, viewer: Viewer) -> list[tuple[UUID, str, str]]:
     """Return the people on the meeting's list who have not signed in, with a note where a name is ambiguous."""
     came = {seat.listed for seat in state.sitting_seats.values()}
     if set(state.roll) <= came:
         return []
-    rows = list(meetings.roll(meeting, viewer))
+    rows = list(meetings.list_visible_roll(meeting, viewer))
     names = Counter(row.name for row in rows)
     return [
         (row.uuid, row.name, whereabouts(row) if names[row.name] > 1 or (row.person and row.person.left_on) else "")
@@ -205,15 +205,15 @@ def _missing(meeting: Meeting, state: meeting_rules.Meeting, viewer: Viewer) -> 
     ]
 
 
-def _hindered(state: meeting_rules.Meeting, now: datetime) -> list[str]:
+def _hindered(state: meeting_rules.MeetingState, now: datetime) -> list[str]:
     """Return the reasons why the meeting cannot be opened yet."""
-    found = meeting_rules.why(state.procedure or meeting_rules.PLAIN, state, "open", now)
+    found = meeting_rules.list_action_violations(state.procedure or meeting_rules.NO_PROCEDURE, state, "open", now)
     return [one.words for one in found if one.blocks]
 
 
 def room_of(meeting: Meeting) -> states.Room:
     """Compute a meeting's speeches, motions and opinions so far from its entries."""
-    return rules.fold(lines_of(meeting.thread))[1]
+    return rules.fold(load_thread_entries(meeting.thread))[1]
 
 
 def _words(room: states.Room) -> dict[str, str]:
@@ -224,7 +224,7 @@ def _words(room: states.Room) -> dict[str, str]:
     return {str(uuid): text for uuid, text in rows}
 
 
-def _duties(state: meeting_rules.Meeting) -> list[Duty]:
+def _duties(state: meeting_rules.MeetingState) -> list[Duty]:
     """Return the completed duties on the matters that this meeting appraises, except reopened matters."""
     numbers = [item.about for item in state.items.values() if item.about and item.purpose == "evaluate"]
     if not numbers:
@@ -241,7 +241,7 @@ class _Reader:
 
     def __init__(
         self,
-        state: meeting_rules.Meeting,
+        state: meeting_rules.MeetingState,
         room: states.Room,
         people: Mapping[str, Sitter],
         words: Mapping[str, str],
@@ -266,8 +266,10 @@ class _Reader:
             for name, motion in self.room.motions.items()
             if motion.item == order and motion.state not in states.OPEN
         ]
-        found = meeting_rules.why(self.state.procedure or meeting_rules.PLAIN, self.state, "vote", self.at, order)
-        draft = None if item.disposition else drafts.find_draft(self.state.kind, item.about)
+        found = meeting_rules.list_action_violations(
+            self.state.procedure or meeting_rules.NO_PROCEDURE, self.state, "vote", self.at, order
+        )
+        draft = None if item.disposition else drafts.find_undecided_draft(self.state.kind, item.about)
         return OnItem(
             order=order,
             item=item,
@@ -281,7 +283,9 @@ class _Reader:
             decided=[self.build_motion_row(name) for _at, name in sorted(over)],
             notes=notes[:SHOWN],
             more=max(0, len(notes) - SHOWN),
-            head=meeting_rules.quorum_at(self.state.procedure or meeting_rules.PLAIN, self.state, self.at, order),
+            head=meeting_rules.compute_headcount_at(
+                self.state.procedure or meeting_rules.NO_PROCEDURE, self.state, self.at, order
+            ),
             barred="".join(one.words for one in found if one.code != "quorum"),
             duties=[duty for duty in duties if duty.number == item.about],
             ticked=ticked(self.room, order, item.title),

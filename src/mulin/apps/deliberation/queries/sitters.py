@@ -13,7 +13,7 @@ from mulin.core.gate import Viewer
 from mulin.core.meetings import queries as meetings
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Attendance, Meeting
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 from mulin.core.refusals import Refusal
 from mulin.engines.text.initials import begins, initials
 
@@ -38,11 +38,11 @@ class Sitter:
         return f"{self.n} {self.name}"
 
 
-def sitters(meeting: Meeting, state: rules.Meeting, viewer: Viewer, now: datetime) -> list[Sitter]:
+def sitters(meeting: Meeting, state: rules.MeetingState, viewer: Viewer, now: datetime) -> list[Sitter]:
     """Return the attendees of the current sitting, ordered by their numbers."""
-    there = set(rules.present_at(state.seats, now))
-    procedure = state.procedure or rules.PLAIN
-    rows = meetings.attendance(meeting, viewer).select_related("unit").order_by("pk")
+    there = set(rules.list_seats_present(state.seats, now))
+    procedure = state.procedure or rules.NO_PROCEDURE
+    rows = meetings.list_meeting_attendance(meeting, viewer).select_related("unit").order_by("pk")
     found: list[Sitter] = []
     numbers = state.seat_numbers
     for row in rows:
@@ -56,7 +56,7 @@ def sitters(meeting: Meeting, state: rules.Meeting, viewer: Viewer, now: datetim
             note=_note(row),
             letters=initials(row.name),
             here=str(row.uuid) in there,
-            votes=rules.counts(procedure, state, seat),
+            votes=rules.has_voting_right(procedure, state, seat),
             chairs=str(row.uuid) == state.chair,
             seat=seat,
         )
@@ -80,11 +80,11 @@ def named(people: Sequence[Sitter], typed: str) -> Sitter:
     number, _blank, rest = text.partition(" ")
     if number.isdecimal():
         one = next((one for one in people if one.n == int(number)), None)
-        if one is not None and (not rest.strip() or name_key(rest) == name_key(one.name)):
+        if one is not None and (not rest.strip() or build_name_key(rest) == build_name_key(one.name)):
             return one
-    key = name_key(text)
-    found = [one for one in people if key in name_key(one.name) or (key.isascii() and begins(one.name, key))]
-    found = [one for one in found if name_key(one.name) == key] or found
+    key = build_name_key(text)
+    found = [one for one in people if key in build_name_key(one.name) or (key.isascii() and begins(one.name, key))]
+    found = [one for one in found if build_name_key(one.name) == key] or found
     found = [one for one in found if one.here] or found
     if not found:
         raise Refusal(_("签到的人里没有“%(who)s”，请先签到。") % {"who": text})

@@ -12,8 +12,8 @@ from mulin.apps.deliberation.rules.state import STRUCK, VOID, Room, Slip, Tickin
 from mulin.core import costs, gate, priorities
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Meeting
-from mulin.core.priorities import Priorities
-from mulin.core.records.writing import lines_of
+from mulin.core.priorities import BudgetResult
+from mulin.core.records.writing import load_thread_entries
 from mulin.engines import budget
 
 
@@ -37,10 +37,10 @@ class Ticked:
         return ticking.outcome(self.state)
 
     @cached_property
-    def result(self) -> Priorities:
+    def result(self) -> BudgetResult:
         """Return the allocation in words, with a note on the number of ballots it rests on."""
         state = self.state
-        found = priorities.worded(self.title, [name for name, _cost in state.options], self.outcome)
+        found = priorities.build_budget_result(self.title, [name for name, _cost in state.options], self.outcome)
         facts = {
             "voters": state.voters,
             "n": state.returned,
@@ -53,12 +53,12 @@ class Ticked:
     @property
     def money(self) -> str:
         """Return the budget as it would be typed in the form."""
-        return costs.figure(self.state.money)
+        return costs.format_hundredths(self.state.money)
 
     @property
     def lines(self) -> list[str]:
         """Return the options with their costs as they would be typed in the form."""
-        return [f"{name} {costs.said(cost)}" for name, cost in self.state.options]
+        return [f"{name} {costs.format_amount(cost)}" for name, cost in self.state.options]
 
     @property
     def slips(self) -> list[str]:
@@ -71,7 +71,9 @@ class Ticked:
         chosen = [row for row in self.result.rows if row.state == budget.State.CHOSEN]
         what = _("、").join(_("%(name)s（%(title)s）") % {"name": row.name, "title": row.cost} for row in chosen)
         return (
-            _("用 %(spent)s办：%(what)s。") % {"spent": costs.said(self.outcome.spent), "what": what} if chosen else ""
+            _("用 %(spent)s办：%(what)s。") % {"spent": costs.format_amount(self.outcome.spent), "what": what}
+            if chosen
+            else ""
         )
 
 
@@ -80,12 +82,12 @@ def ticked(said: Room, order: int, title: str) -> Ticked | None:
     return Ticked(title, said.tickings[order]) if order in said.tickings else None
 
 
-def settled(number: str, viewer: Viewer) -> list[Priorities]:
+def settled(number: str, viewer: Viewer) -> list[BudgetResult]:
     """Return the option ballot results of a meeting's settled items, for use by other apps."""
-    meeting = gate.visible(Meeting.objects.filter(thread__number=number), viewer, "read").first()
+    meeting = gate.filter_visible(Meeting.objects.filter(thread__number=number), viewer, "read").first()
     if meeting is None:
         return []
-    held, said = room.fold(lines_of(meeting.thread))
+    held, said = room.fold(load_thread_entries(meeting.thread))
     return [
         Ticked(item.title, one).result
         for order, one in said.tickings.items()

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import datetime, time, timedelta
 
 from mulin.core import typed
-from mulin.core.meetings.rules.pasting import name_and_door
+from mulin.core.meetings.rules.pasting import extract_name_and_door
 from mulin.core.places import address
 
 LONGEST_LINE = 200
@@ -17,7 +17,7 @@ _SPOKEN = "[零一二两三四五六七八九十]{1,3}"
 _GONE = "走了|走|离开|离场|退场|早退|签退"
 _DAY = re.compile(r"(?<!\S)\d{4}[-/.年]\d{1,2}[-/.月]\d{1,2}日?(?!\d)")
 _TIME = re.compile(  # finds what may be a time, and the words about it; `typed` reads it
-    rf"(?P<leaves>(?<!\S)(?:{_GONE}):?(?=\S))?(?P<clock>(?:{typed.HALF})?"
+    rf"(?P<leaves>(?<!\S)(?:{_GONE}):?(?=\S))?(?P<clock>(?:{typed.DAY_PART_PATTERN})?"
     r"(?:(?<!\d)\d{1,2}:\d\d(?::\d\d|分)?"
     rf"|(?:(?<!\d)\d{{1,2}}|(?<![^\s,，、;；午上晚早]){_SPOKEN})[点时](?:半|[13一三]刻|(?:\d{{1,2}}|{_SPOKEN})分?|钟|整)?"
     # 18.55 and 1855 only behind a whole door; 1944 and 2005 may be years of birth
@@ -48,9 +48,9 @@ class Arrival:
 
 
 def _who_and_door(words: str) -> tuple[str, str]:
-    parts = [part for part in _APART.split(name_and_door(words) or words) if part]
+    parts = [part for part in _APART.split(extract_name_and_door(words) or words) if part]
     joined = _JOINED.fullmatch(parts[0]) if len(parts) == 1 else None
-    if joined and address.parse(joined[2]):
+    if joined and address.parse_address(joined[2]):
         return joined[1], joined[2]
     names = [part for part in parts if not _DIGIT.search(part)] or parts[:1]  # else a door or the number of a card
     return " ".join(names), " ".join(part for part in parts if part not in names)
@@ -61,7 +61,7 @@ def _take_times(line: str) -> tuple[str, list[tuple[time, bool]]]:
     times = []
 
     def take(found: re.Match[str]) -> str:
-        read = typed.parse_clock(found["clock"].lower())
+        read = typed.match_time_of_day(found["clock"].lower())
         if read is None:
             return found[0]
         times.append((read.time.replace(second=0), bool(found["leaves"] or found["left"])))
@@ -72,8 +72,8 @@ def _take_times(line: str) -> tuple[str, list[tuple[time, bool]]]:
 
 def _is_readable(door: str, times: list[tuple[time, bool]]) -> bool:
     """Return whether a whole line was parsed: no time is left over and no text follows a complete door number."""
-    first = address.parse(door.partition(" ")[0])
-    if first and first.door and address.parse(door) is None:
+    first = address.parse_address(door.partition(" ")[0])
+    if first and first.door and address.parse_address(door) is None:
         return False
     return len(times) <= 2 and not re.search(r"[:点时]\d|\d[:点时]", door)
 

@@ -9,26 +9,31 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.rules.state import Motion, Vote
-from mulin.core.meetings.rules.presence import Headcount, counts, lost_words, quorum_at
+from mulin.core.meetings.rules.presence import (
+    Headcount,
+    compute_headcount_at,
+    describe_missing_quorum,
+    has_voting_right,
+)
 from mulin.core.meetings.rules.procedure import Procedure
-from mulin.core.meetings.rules.state import Meeting
-from mulin.core.meetings.rules.tally import Count, Tally, passed
+from mulin.core.meetings.rules.state import MeetingState
+from mulin.core.meetings.rules.tally import ChannelCount, MotionTally, compute_motion_verdict
 from mulin.core.refusals import Refusal
 
 WRITTEN = ("entitled", "present", "conflicted", "procedure", "passed", "needed", "of")
 
 
-def channels(rows: Iterable[Mapping[str, Any]]) -> tuple[Count, ...]:
-    """Build the `Count` objects from the dicts stored in an entry."""
-    return tuple(Count(**row) for row in rows)
+def channels(rows: Iterable[Mapping[str, Any]]) -> tuple[ChannelCount, ...]:
+    """Build the `ChannelCount` objects from the dicts stored in an entry."""
+    return tuple(ChannelCount(**row) for row in rows)
 
 
-def plain(count: Count) -> dict[str, Any]:
+def plain(count: ChannelCount) -> dict[str, Any]:
     """Return a vote count as the dict that an entry stores."""
     return columns(count) | ({"area": count.area, "area_yes": count.area_yes} if count.area else {})
 
 
-def columns(count: Count) -> dict[str, Any]:
+def columns(count: ChannelCount) -> dict[str, Any]:
     """Return a vote count as the column values of its database row."""
     return {
         "channel": count.channel,
@@ -40,37 +45,37 @@ def columns(count: Count) -> dict[str, Any]:
     }
 
 
-def procedure_of(meeting: Meeting) -> Procedure:
+def procedure_of(meeting: MeetingState) -> Procedure:
     """Return a meeting's procedure, refusing if it has none."""
     if meeting.procedure is None:
         raise Refusal(_("这个会没有定议事规程，不能表决；请在通知里选好规程。"))
     return meeting.procedure
 
 
-def votes(meeting: Meeting, seat: str, item: int) -> bool:
+def votes(meeting: MeetingState, seat: str, item: int) -> bool:
     """Return whether an attendee may vote on an item: entitled under the procedure and not recused."""
     held = meeting.seats[seat]
-    return counts(procedure_of(meeting), meeting, held) and item not in held.conflicts
+    return has_voting_right(procedure_of(meeting), meeting, held) and item not in held.conflicts
 
 
-def headcount(meeting: Meeting, item: int, at: datetime) -> Headcount:
+def headcount(meeting: MeetingState, item: int, at: datetime) -> Headcount:
     """Return the numbers entitled, present and recused for an agenda item at a given time."""
-    return quorum_at(procedure_of(meeting), meeting, at, item)
+    return compute_headcount_at(procedure_of(meeting), meeting, at, item)
 
 
-def taken(count: Count) -> int:
+def taken(count: ChannelCount) -> int:
     """Count the people who used one voting method: ballots issued, or hands counted."""
     return count.returned if count.issued is None else max(count.issued, count.returned)
 
 
-def vote(meeting: Meeting, item: int, at: datetime, counted: tuple[Count, ...]) -> Vote:
+def vote(meeting: MeetingState, item: int, at: datetime, counted: tuple[ChannelCount, ...]) -> Vote:
     """Compute a vote's verdict from its counts, refusing a missing quorum or more votes than voters."""
     procedure = procedure_of(meeting)
-    lost = lost_words(procedure, meeting, at, item)
+    lost = describe_missing_quorum(procedure, meeting, at, item)
     if lost:
         raise Refusal(lost)
     head = headcount(meeting, item, at)
-    verdict = passed(procedure, Tally(head.entitled, head.counted, counted, meeting.area))
+    verdict = compute_motion_verdict(procedure, MotionTally(head.entitled, head.counted, counted, meeting.area))
     # Issued ballots count, not only returned ones: whoever took a ballot may not also raise a hand.
     people = sum(taken(count) for count in counted)
     if people > head.counted:
@@ -96,9 +101,11 @@ def written(made: Vote) -> dict[str, Any]:
     return {name: getattr(made, name) for name in WRITTEN}
 
 
-def words(meeting: Meeting, made: Vote) -> str:
+def words(meeting: MeetingState, made: Vote) -> str:
     """Describe a vote's verdict in one sentence with its figures."""
-    return passed(procedure_of(meeting), Tally(made.entitled, made.counted, made.counts, meeting.area)).words
+    return compute_motion_verdict(
+        procedure_of(meeting), MotionTally(made.entitled, made.counted, made.counts, meeting.area)
+    ).words
 
 
 def missing(made: Vote) -> int:
@@ -106,13 +113,13 @@ def missing(made: Vote) -> int:
     return made.counted - sum(count.returned for count in made.counts)
 
 
-def account(meeting: Meeting, motion: Motion) -> str:
+def account(meeting: MeetingState, motion: Motion) -> str:
     """Describe a motion's verdict, the number who did not vote, and every earlier count that was replaced."""
     said = [words(meeting, motion.vote)] if motion.vote else []
     if motion.vote and (silent := missing(motion.vote)):
         said.append(_("另有 %(n)s 位在场，没有表决。") % {"n": silent})
     for made, reason in motion.earlier:
-        tally = Tally(made.entitled, made.counted, made.counts)
+        tally = MotionTally(made.entitled, made.counted, made.counts)
         facts = {"yes": tally.yes, "no": tally.no, "abstain": tally.abstain, "why": reason.rstrip("。")}
         if reason:
             said.append(_("原来记成赞成 %(yes)s，反对 %(no)s，弃权 %(abstain)s，已更正：%(why)s。") % facts)
@@ -121,7 +128,7 @@ def account(meeting: Meeting, motion: Motion) -> str:
     return " ".join(said)
 
 
-def questioned(meeting: Meeting, motion: Motion) -> str:
+def questioned(meeting: MeetingState, motion: Motion) -> str:
     """Return why a vote is invalid under the attendance as now recorded, or "" if it is still valid.
 
     A departure recorded late, on another device, may show that the quorum was missing, or that more votes

@@ -9,10 +9,10 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.core.language import short_day
-from mulin.core.meetings.rules.state import Said
-from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal, need
+from mulin.core.language import format_short_date
+from mulin.core.meetings.rules.state import MeetingEntry
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal, require
 
 EXPLAINED = "explained"  # of a matter: closed because it cannot be done, so its open duties are neither done nor owed
 
@@ -73,9 +73,9 @@ class Resolution:
         return [duty for duty in owed if not duty.done or duty.number in again]
 
 
-def _passed(_state: None, said: Said) -> Resolution:
+def _passed(_state: None, said: MeetingEntry) -> Resolution:
     fact = said.payload
-    need(fact["text"], _("请写决议的原文。"))
+    require(fact["text"], _("请写决议的原文。"))
     return Resolution(
         "passed",
         fact["text"],
@@ -86,79 +86,79 @@ def _passed(_state: None, said: Said) -> Resolution:
     )
 
 
-def _duty_set(state: Resolution, said: Said) -> Resolution:
+def _duty_set(state: Resolution, said: MeetingEntry) -> Resolution:
     fact = said.payload
-    need(state.state == "passed", _("决议张贴以后，不能再改谁来办、哪天办完。"))
-    need(not fact["number"] or fact["number"] in state.matters, _("决议里没有这件事。"))
-    need(fact["what"], _("请写清楚办什么。"))
-    need(fact["owner"], _("请选由谁来办。"))
+    require(state.state == "passed", _("决议张贴以后，不能再改谁来办、哪天办完。"))
+    require(not fact["number"] or fact["number"] in state.matters, _("决议里没有这件事。"))
+    require(fact["what"], _("请写清楚办什么。"))
+    require(fact["owner"], _("请选由谁来办。"))
     due = date.fromisoformat(fact["due"])
-    need(due >= local_day(state.passed_at), _("办完的日子不能早于通过的那天。"))
-    need(fact["budget"] >= 0, _("预算不能是负数。"))
+    require(due >= to_local_date(state.passed_at), _("办完的日子不能早于通过的那天。"))
+    require(fact["budget"] >= 0, _("预算不能是负数。"))
     duty = Duty(fact["owner"], fact["number"], fact["what"], due, fact["budget"])
     return replace(state, duties={**state.duties, fact["duty"]: duty})
 
 
-def _duty_struck(state: Resolution, said: Said) -> Resolution:
+def _duty_struck(state: Resolution, said: MeetingEntry) -> Resolution:
     name = said.payload["duty"]
-    need(state.state == "passed", _("决议张贴以后，不能再改谁来办、哪天办完。"))
-    need(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
+    require(state.state == "passed", _("决议张贴以后，不能再改谁来办、哪天办完。"))
+    require(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
     return replace(state, duties={other: duty for other, duty in state.duties.items() if other != name})
 
 
-def _duty_put_off(state: Resolution, said: Said) -> Resolution:
+def _duty_put_off(state: Resolution, said: MeetingEntry) -> Resolution:
     """Postpone a duty whose deadline falls before the resolution takes effect, since nobody could meet it."""
     name, due = said.payload["duty"], date.fromisoformat(said.payload["due"])
-    need(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
-    owed_from = local_day(state.in_force_at) if state.in_force_at else state.posted_until
-    need(owed_from and state.duties[name].due < owed_from <= due, _("决议张贴以后，不能再改谁来办、哪天办完。"))
+    require(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
+    owed_from = to_local_date(state.in_force_at) if state.in_force_at else state.posted_until
+    require(owed_from and state.duties[name].due < owed_from <= due, _("决议张贴以后，不能再改谁来办、哪天办完。"))
     return replace(state, duties={**state.duties, name: replace(state.duties[name], due=due)})
 
 
-def _posted(state: Resolution, said: Said) -> Resolution:
+def _posted(state: Resolution, said: MeetingEntry) -> Resolution:
     fact = said.payload
-    need(state.state == "passed", _("这个决议已经张贴过了，或者已经撤销。"))
-    need(state.duties, _("张贴以前要写明由谁办、哪天办完。"))
-    need(fact["where"], _("请写贴在哪里。"))
+    require(state.state == "passed", _("这个决议已经张贴过了，或者已经撤销。"))
+    require(state.duties, _("张贴以前要写明由谁办、哪天办完。"))
+    require(fact["where"], _("请写贴在哪里。"))
     posted_at = datetime.fromisoformat(fact["posted_at"])
-    need(state.passed_at <= posted_at <= said.at, _("张贴的时间不能早于通过，也不能在将来。"))
+    require(state.passed_at <= posted_at <= said.at, _("张贴的时间不能早于通过，也不能在将来。"))
     until = date.fromisoformat(fact["until"])
     return replace(state, state="posted", posted_at=posted_at, posted_where=fact["where"], posted_until=until)
 
 
-def _objected(state: Resolution, said: Said) -> Resolution:
+def _objected(state: Resolution, said: MeetingEntry) -> Resolution:
     fact = said.payload
-    need(state.state != "revoked", _("这个决议已经撤销了。"))
-    need(state.state == "posted", _("这个决议不在公示。有意见请当作一件事说出来，一样会答复。"))
+    require(state.state != "revoked", _("这个决议已经撤销了。"))
+    require(state.state == "posted", _("这个决议不在公示。有意见请当作一件事说出来，一样会答复。"))
     one = Objection(fact["text"]["sealed"], fact["channel"], said.at, date.fromisoformat(fact["due"]))
     return replace(state, objections={**state.objections, fact["order"]: one})
 
 
-def _answered(state: Resolution, said: Said) -> Resolution:
+def _answered(state: Resolution, said: MeetingEntry) -> Resolution:
     fact = said.payload
-    need(state.state != "revoked", _("这个决议已经撤销了。"))
-    need(fact["order"] in state.unanswered, _("这条异议已经答复过了，或者没有这一条。"))
-    need(fact["reason"], _("请写答复的理由。"))
+    require(state.state != "revoked", _("这个决议已经撤销了。"))
+    require(fact["order"] in state.unanswered, _("这条异议已经答复过了，或者没有这一条。"))
+    require(fact["reason"], _("请写答复的理由。"))
     answer = "upheld" if fact["upheld"] else "rejected"
     one = replace(state.objections[fact["order"]], answer=answer, reason=fact["reason"], answered_at=said.at)
     return replace(state, objections={**state.objections, fact["order"]: one})
 
 
-def _detached(state: Resolution, said: Said) -> Resolution:
+def _detached(state: Resolution, said: MeetingEntry) -> Resolution:
     """Detach a duty from a matter that can take no commitment, so that the duty is tracked by itself."""
     name = said.payload["duty"]
-    need(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
+    require(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
     return replace(state, duties={**state.duties, name: replace(state.duties[name], number="")})
 
 
-def _in_force(state: Resolution, said: Said) -> Resolution:
-    need(state.state != "revoked", _("这个决议已经撤销了。"))
-    need(not state.unanswered, _("还有 %(n)s 条异议没有答复，都答复了才能生效。") % {"n": len(state.unanswered)})
-    need(state.state == "posted" and state.posted_until is not None, _("决议要先张贴公示，才能生效。"))
+def _in_force(state: Resolution, said: MeetingEntry) -> Resolution:
+    require(state.state != "revoked", _("这个决议已经撤销了。"))
+    require(not state.unanswered, _("还有 %(n)s 条异议没有答复，都答复了才能生效。") % {"n": len(state.unanswered)})
+    require(state.state == "posted" and state.posted_until is not None, _("决议要先张贴公示，才能生效。"))
     assert state.posted_until is not None  # noqa: S101  asked just above
-    need(
-        local_day(said.at) >= state.posted_until,
-        _("公示到 %(day)s 才满，还不能生效。") % {"day": short_day(state.posted_until)},
+    require(
+        to_local_date(said.at) >= state.posted_until,
+        _("公示到 %(day)s 才满，还不能生效。") % {"day": format_short_date(state.posted_until)},
     )
     return replace(state, state="in_force", in_force_at=said.at)
 
@@ -171,31 +171,31 @@ def _settled(state: Resolution) -> Resolution:
     return replace(state, state="evaluated") if state.state == "delivered" and over else state
 
 
-def _duty_done(state: Resolution, said: Said) -> Resolution:
+def _duty_done(state: Resolution, said: MeetingEntry) -> Resolution:
     fact = said.payload
     duty = state.duties.get(fact["duty"])
-    need(state.state == "in_force", _("决议没有生效，或者已经办完了。"))
-    need(duty is not None and not duty.done, _("这一项已经办完了，或者没有这一项。"))
+    require(state.state == "in_force", _("决议没有生效，或者已经办完了。"))
+    require(duty is not None and not duty.done, _("这一项已经办完了，或者没有这一项。"))
     assert duty is not None  # noqa: S101  asked just above
-    need(not duty.number, _("这一项已经成了事项上的承诺，请在那件事里记“办完了”。"))
-    need(fact["text"], _("请写办得怎么样。"))
+    require(not duty.number, _("这一项已经成了事项上的承诺，请在那件事里记“办完了”。"))
+    require(fact["text"], _("请写办得怎么样。"))
     return _settled(replace(state, duties={**state.duties, fact["duty"]: replace(duty, done=True)}))
 
 
-def _duty_kept(state: Resolution, said: Said) -> Resolution:
+def _duty_kept(state: Resolution, said: MeetingEntry) -> Resolution:
     """Mark a duty as done because its commitment was delivered; a later evaluation does not change the date."""
     name = said.payload["duty"]
-    need(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
+    require(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
     return _settled(replace(state, duties={**state.duties, name: replace(state.duties[name], done=True)}))
 
 
-def _matter(where: str) -> Callable[[Resolution, Said], Resolution]:
+def _matter(where: str) -> Callable[[Resolution, MeetingEntry], Resolution]:
     """Return the transition that records a matter's new state on a resolution."""
 
-    def move(state: Resolution, said: Said) -> Resolution:
+    def move(state: Resolution, said: MeetingEntry) -> Resolution:
         number = said.payload["number"]
-        need(number in state.matters, _("决议里没有这件事。"))
-        need(state.state in {"in_force", "delivered", "evaluated"}, _("决议还没有生效。"))
+        require(number in state.matters, _("决议里没有这件事。"))
+        require(state.state in {"in_force", "delivered", "evaluated"}, _("决议还没有生效。"))
         stands = EXPLAINED if said.payload.get("explained") else where
         duties = {
             name: replace(duty, done=True) if duty.number == number and stands in {"delivered", "closed"} else duty
@@ -207,16 +207,16 @@ def _matter(where: str) -> Callable[[Resolution, Said], Resolution]:
     return move
 
 
-def _revoked(state: Resolution, said: Said) -> Resolution:
-    need(state.state != "revoked", _("这个决议已经撤销了。"))
-    need(state.state in {"passed", "posted", "in_force"}, _("已经办完的决议不能撤销。"))
-    need(said.payload["reason"], _("请写为什么撤销、凭哪一个决议。"))
+def _revoked(state: Resolution, said: MeetingEntry) -> Resolution:
+    require(state.state != "revoked", _("这个决议已经撤销了。"))
+    require(state.state in {"passed", "posted", "in_force"}, _("已经办完的决议不能撤销。"))
+    require(said.payload["reason"], _("请写为什么撤销、凭哪一个决议。"))
     why = said.payload["reason"]
     moot = {n: replace(state.objections[n], answer="moot", reason=why, answered_at=said.at) for n in state.unanswered}
     return replace(state, state="revoked", why=why, objections={**state.objections, **moot})
 
 
-_STEPS: dict[str, Callable[[Any, Said], Resolution]] = {
+_STEPS: dict[str, Callable[[Any, MeetingEntry], Resolution]] = {
     "resolution_passed": _passed,
     "duty_set": _duty_set,
     "duty_struck": _duty_struck,
@@ -236,7 +236,7 @@ _STEPS: dict[str, Callable[[Any, Said], Resolution]] = {
 }
 
 
-def step(state: Resolution | None, said: Said) -> Resolution:
+def step(state: Resolution | None, said: MeetingEntry) -> Resolution:
     """Return a resolution's state after one more entry, refusing an entry that the rules forbid."""
     move = _STEPS.get(said.verb)
     if move is None:
@@ -246,7 +246,7 @@ def step(state: Resolution | None, said: Said) -> Resolution:
     return move(state, said)
 
 
-def fold(entries: Iterable[Said]) -> Resolution | None:
+def fold(entries: Iterable[MeetingEntry]) -> Resolution | None:
     """Compute a resolution's state from its entries; None if there are none."""
     state: Resolution | None = None
     for said in entries:

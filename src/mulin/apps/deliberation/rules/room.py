@@ -16,31 +16,31 @@ from mulin.apps.deliberation.rules import motions, opinions, speaking, ticking
 from mulin.apps.deliberation.rules.asking import moment, on_item, sitting
 from mulin.apps.deliberation.rules.state import Remark, Room
 from mulin.core.meetings import rules
-from mulin.core.meetings.rules.asking import in_session
-from mulin.core.meetings.rules.state import Meeting, Said
-from mulin.core.refusals import Refusal, need
+from mulin.core.meetings.rules.asking import is_in_session
+from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
+from mulin.core.refusals import Refusal, require
 
 __all__ = ["LATE", "VERBS", "Room", "fold", "step"]
 
 
-def _remarked(room: Room, meeting: Meeting, said: Said) -> Room:
+def _remarked(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
     fact, at = said.payload, moment(said)
     if fact["item"]:
         on_item(meeting, fact["item"])
     if fact["seat"]:
         sitting(meeting, fact["seat"], at)
-    need(fact["voice"], _("还没有写说了什么。"))
+    require(fact["voice"], _("还没有写说了什么。"))
     return replace(
         room, remarks={**room.remarks, fact["act"]: Remark(fact["item"], fact["voice"], at, fact["seat"], fact["text"])}
     )
 
 
-def _joined(room: Room, _meeting: Meeting, said: Said) -> Room:
-    need(not room.series, _("这个会已经排在一组三会里了。"))
+def _joined(room: Room, _meeting: MeetingState, said: MeetingEntry) -> Room:
+    require(not room.series, _("这个会已经排在一组三会里了。"))
     return replace(room, series=said.payload["series"])
 
 
-_STEPS: dict[str, Callable[[Room, Meeting, Said], Room]] = {
+_STEPS: dict[str, Callable[[Room, MeetingState, MeetingEntry], Room]] = {
     "speech_asked": speaking.asked,
     "speech_waived": speaking.waived,
     "spoken": speaking.spoken,
@@ -67,23 +67,23 @@ LATE = frozenset({"speech_asked", "spoken", "opinion_given", "remark_noted"})  #
 _ANY_TIME = frozenset({"opinion_answered", "series_joined", "count_corrected", "motion_reopened", "queue_cleared"})
 
 
-def step(room: Room, meeting: Meeting, said: Said) -> Room:
+def step(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
     """Return a meeting room's state after one more room entry, refusing an entry that the rules forbid."""
     act = said.payload["act"]
-    need(act not in room.acts, _("这一笔已经记过了。"))
+    require(act not in room.acts, _("这一笔已经记过了。"))
     if said.verb not in _ANY_TIME:
-        need(moment(said) <= said.at, _("时间不能在将来。"))
-        need(in_session(meeting, moment(said), late=said.verb in LATE), _("会没有开着，不能记这一笔。"))
+        require(moment(said) <= said.at, _("时间不能在将来。"))
+        require(is_in_session(meeting, moment(said), late=said.verb in LATE), _("会没有开着，不能记这一笔。"))
     return replace(_STEPS[said.verb](room, meeting, said), acts=room.acts | {act})
 
 
-def fold(entries: Iterable[Said]) -> tuple[Meeting, Room]:
+def fold(entries: Iterable[MeetingEntry]) -> tuple[MeetingState, Room]:
     """Compute the states of a meeting and of its room from the meeting's entries."""
-    meeting: Meeting | None = None
+    meeting: MeetingState | None = None
     room = Room()
     for said in entries:
         if said.verb not in VERBS:
-            meeting = rules.step(meeting, said)
+            meeting = rules.apply_meeting_entry(meeting, said)
         elif meeting is None:
             break
         else:

@@ -10,8 +10,8 @@ from django.utils.translation import gettext as _
 from mulin.apps.deliberation.rules.asking import moment, speaking
 from mulin.apps.deliberation.rules.state import Room, Speech
 from mulin.core.meetings.rules.procedure import Procedure
-from mulin.core.meetings.rules.state import Meeting, Said
-from mulin.core.refusals import need
+from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
+from mulin.core.refusals import require
 
 SIDES = frozenset({"for", "against", "ask"})
 OPPOSITE = {"for": "against", "against": "for"}
@@ -61,7 +61,7 @@ def _last_side(room: Room, item: int, motion: str) -> str:
     return max(spoken, key=lambda speech: speech.spoke_at or speech.asked_at).side if spoken else ""
 
 
-def _within_limit(room: Room, meeting: Meeting, speech: Speech, besides: str = "") -> None:
+def _within_limit(room: Room, meeting: MeetingState, speech: Speech, besides: str = "") -> None:
     procedure = meeting.procedure
     if procedure is None or not procedure.speeches_each:
         return
@@ -72,19 +72,19 @@ def _within_limit(room: Room, meeting: Meeting, speech: Speech, besides: str = "
         and other.state != "waived"
         and (other.item, other.motion, other.seat) == (speech.item, speech.motion, speech.seat)
     )
-    need(
+    require(
         taken < procedure.speeches_each,
         _("每人就一个动议最多说 %(most)s 次，这位已经说过或排着了。") % {"most": procedure.speeches_each},
     )
 
 
-def asked(room: Room, meeting: Meeting, said: Said) -> Room:
+def asked(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
     """Add an attendee's request for the floor to the speaking queue."""
     fact = said.payload
-    need(fact["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
+    require(fact["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
     speaking(meeting, fact["seat"], moment(said))
     speech = Speech(fact["item"], fact["seat"], fact["side"], moment(said), room.find_pending_motion(fact["item"]))
-    need(
+    require(
         all(
             (room.speeches[name].seat, room.speeches[name].item) != (speech.seat, speech.item)
             for name in room.list_floor_requests(speech.item)
@@ -95,34 +95,34 @@ def asked(room: Room, meeting: Meeting, said: Said) -> Room:
     return replace(room, speeches={**room.speeches, fact["act"]: speech})
 
 
-def spoken(room: Room, meeting: Meeting, said: Said) -> Room:
+def spoken(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
     """Record a speech; a speaker who was not in the queue counts as having asked at the same time."""
     fact, at = said.payload, moment(said)
-    need(fact["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
-    need(0 <= fact["seconds"] <= LONGEST, _("说话的时间不对。"))
+    require(fact["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
+    require(0 <= fact["seconds"] <= LONGEST, _("说话的时间不对。"))
     speaking(meeting, fact["seat"], at)
     name = fact["speech"] or fact["act"]
     waiting = room.speeches.get(name)
     if fact["speech"]:
-        need(waiting is not None and waiting.state == "asked", _("这位没有在排队，或者已经说过了。"))
+        require(waiting is not None and waiting.state == "asked", _("这位没有在排队，或者已经说过了。"))
     speech = waiting or Speech(fact["item"], fact["seat"], fact["side"], at, room.find_pending_motion(fact["item"]))
-    need((speech.item, speech.seat) == (fact["item"], fact["seat"]), _("排队的不是这位，或者不是这个议题。"))
+    require((speech.item, speech.seat) == (fact["item"], fact["seat"]), _("排队的不是这位，或者不是这个议题。"))
     _within_limit(room, meeting, speech, besides=name)
     gist = fact["gist"]["sealed"] if fact["gist"] else ""
     after = replace(speech, side=fact["side"], state="spoken", spoke_at=at, seconds=fact["seconds"], gist=gist)
     return replace(room, speeches={**room.speeches, name: after})
 
 
-def waived(room: Room, _meeting: Meeting, said: Said) -> Room:
+def waived(room: Room, _meeting: MeetingState, said: MeetingEntry) -> Room:
     """Mark a request for the floor as withdrawn."""
     name = said.payload["speech"]
     speech = room.speeches.get(name)
-    need(speech is not None and speech.state == "asked", _("这位没有在排队，或者已经说过了。"))
+    require(speech is not None and speech.state == "asked", _("这位没有在排队，或者已经说过了。"))
     assert speech is not None  # noqa: S101  asked just above
     return replace(room, speeches={**room.speeches, name: replace(speech, state="waived")})
 
 
-def left_waiting(room: Room, meeting: Meeting) -> list[str]:
+def left_waiting(room: Room, meeting: MeetingState) -> list[str]:
     """Return the requests for the floor that were still pending when a sitting broke off."""
     broken = {one.sitting for one in meeting.broken}
     return [
@@ -132,7 +132,7 @@ def left_waiting(room: Room, meeting: Meeting) -> list[str]:
     ]
 
 
-def cleared(room: Room, meeting: Meeting, _said: Said) -> Room:
+def cleared(room: Room, meeting: MeetingState, _said: MeetingEntry) -> Room:
     """Withdraw the floor requests left from a broken-off sitting, which would block every later vote."""
     down = {name: replace(room.speeches[name], state="waived") for name in left_waiting(room, meeting)}
     return replace(room, speeches={**room.speeches, **down})

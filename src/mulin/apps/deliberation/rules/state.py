@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from mulin.core.meetings.rules.tally import Count
+from mulin.core.meetings.rules.tally import ChannelCount
 
 OPEN = frozenset({"moved", "closed"})
 DECIDED = frozenset({"passed", "failed"})
@@ -34,7 +34,7 @@ class Vote:
     """A vote's counts with the attendance at its time; passing took `needed` votes out of `of`."""
 
     at: datetime
-    counts: tuple[Count, ...]
+    counts: tuple[ChannelCount, ...]
     entitled: int
     present: int
     conflicted: int

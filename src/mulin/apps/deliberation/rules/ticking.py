@@ -16,8 +16,8 @@ from mulin.apps.deliberation.rules.asking import moment, on_item
 from mulin.apps.deliberation.rules.motions import votable
 from mulin.apps.deliberation.rules.state import STRUCK, VOID, Room, Slip, Ticking
 from mulin.core import costs, typed
-from mulin.core.meetings.rules.state import Meeting, Said
-from mulin.core.refusals import Refusal, need
+from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
+from mulin.core.refusals import Refusal, require
 from mulin.engines import budget
 
 WORDS: dict[str, Slip] = {
@@ -30,13 +30,13 @@ WORDS: dict[str, Slip] = {
 def read_slip(line: str, top: int) -> Slip:
     """Parse a typed ballot into option numbers; digits may run together only if there are under ten options."""
     spaced = re.sub("[①-⑳]" if "十" in line else "[①-⑳一二三四五六七八九]", r" \g<0> ", line)
-    text = typed.plain(spaced).lower()
+    text = typed.normalize_input(spaced).lower()
     if text in WORDS:
         return WORDS[text]
     pieces = [piece for piece in re.split(r"[\s,、.。;/+]+", text) if piece]
     if top < 10:
         pieces = [one for piece in pieces for one in (piece if piece.isdecimal() else [piece])]
-    numbers = [typed.arabic(piece) for piece in pieces]
+    numbers = [typed.convert_chinese_numerals(piece) for piece in pieces]
     for piece in numbers or [text]:
         if not re.fullmatch("[0-9]{1,2}", piece) or not 1 <= int(piece) <= top:
             why = _("“%(typed)s”看不懂：请写 1 到 %(top)s 的号码，用空格分开；空白的写 0，作废的写 x。")
@@ -52,10 +52,10 @@ def of(room: Room, item: int) -> Ticking:
     return found
 
 
-def _open(meeting: Meeting, said: Said) -> int:
+def _open(meeting: MeetingState, said: MeetingEntry) -> int:
     item: int = said.payload["item"]
     on_item(meeting, item)
-    need(not meeting.items[item].disposition, _("这个议题已经记了结果，不能再改勾的单子。"))
+    require(not meeting.items[item].disposition, _("这个议题已经记了结果，不能再改勾的单子。"))
     votable(meeting, item, moment(said))
     return item
 
@@ -64,22 +64,22 @@ def _slip(ticking: Ticking, plain: Any) -> Slip:
     if plain in (VOID, STRUCK):
         return str(plain)
     facts = {"typed": " ".join(map(str, plain)), "most": ticking.most}
-    need(set(plain) <= set(range(1, len(ticking.options) + 1)), _("“%(typed)s”里有单子上没有的号码。") % facts)
-    need(len(set(plain)) == len(plain), _("“%(typed)s”里同一个号码写了两次。") % facts)
-    need(
+    require(set(plain) <= set(range(1, len(ticking.options) + 1)), _("“%(typed)s”里有单子上没有的号码。") % facts)
+    require(len(set(plain)) == len(plain), _("“%(typed)s”里同一个号码写了两次。") % facts)
+    require(
         not ticking.most or len(plain) <= ticking.most,
         _("“%(typed)s”超过了 %(most)s 项。单子上真是这样的，请写 x，算作废。") % facts,
     )
     return tuple(plain)
 
 
-def _with(room: Room, meeting: Meeting, said: Said, ticking: Ticking) -> Room:
+def _with(room: Room, meeting: MeetingState, said: MeetingEntry, ticking: Ticking) -> Room:
     """Store a poll, refusing more ballots than voters; voters who left since the options were listed still count."""
     item = said.payload["item"]
     before = of(room, item)
-    need(before.at <= moment(said), _("选项后来重新列过，这张单子是原来的，不算。"))
+    require(before.at <= moment(said), _("选项后来重新列过，这张单子是原来的，不算。"))
     voters = max(before.voters, counting.headcount(meeting, item, moment(said)).counted)
-    need(
+    require(
         ticking.returned <= voters,
         _("这样就有 %(n)s 张单子，多于能投票的 %(voters)s 位，没有记。请对一对是不是录重了。")
         % {"n": ticking.returned, "voters": voters},
@@ -87,14 +87,14 @@ def _with(room: Room, meeting: Meeting, said: Said, ticking: Ticking) -> Room:
     return replace(room, tickings={**room.tickings, item: replace(ticking, voters=voters)})
 
 
-def listed(room: Room, meeting: Meeting, said: Said) -> Room:
+def listed(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
     """Start a poll with a budget and options; replacing a poll that has ballots requires `anew`."""
     fact, item = said.payload, _open(meeting, said)
     options = [(name, cost) for name, cost in fact["options"]]
-    costs.check(options, fact["money"])
-    need(0 <= fact["most"] <= len(options), _("最多选几个，不能比选项还多。"))
+    costs.validate_costed_options(options, fact["money"])
+    require(0 <= fact["most"] <= len(options), _("最多选几个，不能比选项还多。"))
     before = room.tickings.get(item)
-    need(
+    require(
         fact["anew"] or not (before and before.returned), _("已经录了单子。要重新列，请勾上“录过的单子不算，重新勾”。")
     )
     voters = counting.headcount(meeting, item, moment(said)).counted
@@ -102,19 +102,19 @@ def listed(room: Room, meeting: Meeting, said: Said) -> Room:
     return replace(room, tickings={**room.tickings, item: ticking})
 
 
-def typed_in(room: Room, meeting: Meeting, said: Said) -> Room:
+def typed_in(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
     """Append ballots to a poll on spending options; each gets the next number."""
     ticking = of(room, _open(meeting, said))
     slips = [_slip(ticking, plain) for plain in said.payload["slips"]]
-    need(slips, _("还没有写勾了哪几项。"))
-    need(STRUCK not in slips, _("要删掉一张，请用“改一张”。"))
+    require(slips, _("还没有写勾了哪几项。"))
+    require(STRUCK not in slips, _("要删掉一张，请用“改一张”。"))
     return _with(room, meeting, said, replace(ticking, slips=(*ticking.slips, *slips)))
 
 
-def corrected(room: Room, meeting: Meeting, said: Said) -> Room:
+def corrected(room: Room, meeting: MeetingState, said: MeetingEntry) -> Room:
     """Correct or delete one ballot of a poll; the other ballots keep their numbers."""
     ticking, number = of(room, _open(meeting, said)), said.payload["slip"]
-    need(1 <= number <= len(ticking.slips), _("没有第 %(n)s 张。") % {"n": number})
+    require(1 <= number <= len(ticking.slips), _("没有第 %(n)s 张。") % {"n": number})
     slips = (*ticking.slips[: number - 1], _slip(ticking, said.payload["ticks"]), *ticking.slips[number:])
     return _with(room, meeting, said, replace(ticking, slips=slips))
 

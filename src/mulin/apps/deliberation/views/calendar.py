@@ -6,14 +6,14 @@ from django.http import Http404, HttpResponse
 
 from mulin.apps.deliberation.queries import calendar as queries
 from mulin.apps.deliberation.views.meetings import meeting_of
-from mulin.core.calendar_feed import serve_feed
-from mulin.core.pages import Request, page
+from mulin.core.calendar_feed import serve_calendar_feed
+from mulin.core.pages import Request, declare_page_access
 
 
-@page(everybody=True, program=True)
+@declare_page_access(everybody=True, program=True)
 def event(request: Request, number: str) -> HttpResponse:
     """Return one meeting as an iCalendar file."""
     row = meeting_of(request, number)
     if row.starts_at is None:
         raise Http404
-    return serve_feed(request, [queries.build_feed_event(row)], title=row.title, file=f"{number}.ics")
+    return serve_calendar_feed(request, [queries.build_feed_event(row)], title=row.title, file=f"{number}.ics")

@@ -13,14 +13,14 @@ from mulin.apps.deliberation.paper.minutes import standing
 from mulin.apps.deliberation.queries.meeting import record, shown
 from mulin.apps.deliberation.rules.minutes import read
 from mulin.core import gate
-from mulin.core.gate import PASSER_BY
+from mulin.core.gate import ANONYMOUS
 from mulin.core.meetings import queries
 from mulin.core.meetings.models import Meeting
-from mulin.core.notifications.follow_form import offer
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import communities
-from mulin.core.records.fragment_cache import built
-from mulin.core.submit import status
+from mulin.core.notifications.follow_form import handle_follow_form
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import list_communities
+from mulin.core.records.fragment_cache import get_cached_fragment
+from mulin.core.submit import get_form_status_code
 
 ROWS = 20
 
@@ -28,15 +28,15 @@ ROWS = 20
 def meeting_of(request: Request, number: str) -> Meeting:
     """Return the meeting with this number if the viewer may read it."""
     rows = Meeting.objects.select_related("thread", "place", "convenor")
-    return gate.get(rows, request.viewer, "read", thread__number=number)
+    return gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def meetings(request: Request) -> HttpResponse:
     """List all meetings, upcoming ones first."""
     state, within = request.GET.get("state", ""), request.GET.get("place", "")
-    places = list(communities())
-    rows = queries.meetings(
+    places = list(list_communities())
+    rows = queries.list_visible_meetings(
         request.viewer,
         state=state if state in Meeting.State.values else "",
         within=within if within in {place.path for place in places} else "",
@@ -51,12 +51,12 @@ def meetings(request: Request) -> HttpResponse:
     return render(request, "deliberation/meetings.html", context)
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def meeting(request: Request, number: str) -> HttpResponse:
     """Show a meeting's public summary and the ways to take part in it."""
     row, now = meeting_of(request, number), timezone.now()
     to_come = row.state == Meeting.State.NOTICED and row.starts_at is not None and row.starts_at > now
-    follow = offer(request, row.thread, going_on=to_come)
+    follow = handle_follow_form(request, row.thread, going_on=to_come)
     if follow.done:
         return redirect("deliberation:meeting", number)
 
@@ -64,28 +64,33 @@ def meeting(request: Request, number: str) -> HttpResponse:
     def draw() -> SafeString:
         context = {
             "meeting": row,
-            "page": shown(record(row), PASSER_BY, now=now),
+            "page": shown(record(row), ANONYMOUS, now=now),
             "to_come": to_come,
-            "over": row.state in queries.OVER,
+            "over": row.state in queries.HELD_STATES,
             "now": now,
         }
         return render_to_string("deliberation/meeting_whole.html", context)
 
-    may_keep = gate.may(request.viewer, "keep", row)
-    context = {"meeting": row, "whole": built(f"meeting.{number}", draw), "may_keep": may_keep, "offer": follow}
-    return render(request, "deliberation/meeting.html", context, status=status(request))
+    may_keep = gate.has_permission(request.viewer, "keep", row)
+    context = {
+        "meeting": row,
+        "whole": get_cached_fragment(f"meeting.{number}", draw),
+        "may_keep": may_keep,
+        "offer": follow,
+    }
+    return render(request, "deliberation/meeting.html", context, status=get_form_status_code(request))
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def minutes(request: Request, number: str) -> HttpResponse:
     """Show the posted minutes with objections, added notes and the means to verify them."""
     row = meeting_of(request, number)
-    state = queries.state(row)
+    state = queries.load_meeting_state(row)
     text = row.minutes.order_by("-version").first()
     if text is None and not row.summary:
         raise Http404
     viewer = request.viewer
-    objections = gate.visible(row.objections.all(), viewer, "read").select_related("text").order_by("pk")
+    objections = gate.filter_visible(row.objections.all(), viewer, "read").select_related("text").order_by("pk")
     context = {
         "meeting": row,
         "state": state,

@@ -18,17 +18,17 @@ from mulin.apps.deliberation.models import Resolution, ResolutionObjection
 from mulin.apps.deliberation.views.resolutions import resolution_of
 from mulin.core import gate
 from mulin.core.access import limits, person_lookup
-from mulin.core.language import short_day
-from mulin.core.meetings.views.asked import done
-from mulin.core.pages import Request, page
+from mulin.core.language import format_short_date
+from mulin.core.meetings.views.asked import submit_form_action
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.refusals import Refusal
-from mulin.core.submit import WRONG
-from mulin.core.workbench import Action, Subject, serve_action
+from mulin.core.submit import INVALID_FORM_STATUS
+from mulin.core.workbench import Action, ActionSubject, serve_action
 
 A_DAY = 30  # from one sender; the Wi-Fi of a hall gives many neighbours one address
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def object_to(request: Request, number: str) -> HttpResponse:
     """Show and process the form for objecting to a resolution; a local worker fills it in for somebody else."""
     row, by, now = resolution_of(request, number), request.viewer, timezone.now()
@@ -36,14 +36,16 @@ def object_to(request: Request, number: str) -> HttpResponse:
     kind = CounterObjectionForm if worker else OwnObjectionForm if by.person else VisitorObjectionForm
 
     def act(form: OwnObjectionForm) -> None:
-        data, sender = form.cleaned_data, by.ref or limits.address_of(request)
-        if not worker and not limits.hit(f"object:{sender}", limit=A_DAY, window=timedelta(days=1), now=now):
+        data, sender = form.cleaned_data, by.ref or limits.get_client_ip(request)
+        if not worker and not limits.consume_attempt(
+            f"object:{sender}", limit=A_DAY, window=timedelta(days=1), now=now
+        ):
             raise Refusal(_("今天从这里说的太多了。请明天再说，或者打值班电话，我们替您记。"))
         made = actions.object_to(
             number=number,
             text=data["text"],
             channel=data.get("channel", ResolutionObjection.Channel.WEB.value),
-            person=person_lookup.named(form, "who", by) if data.get("who") else None,
+            person=person_lookup.resolve_person_field(form, "who", by) if data.get("who") else None,
             name=data.get("name", ""),
             phone=data.get("phone", ""),
             key=data["key"],
@@ -51,15 +53,15 @@ def object_to(request: Request, number: str) -> HttpResponse:
             now=now,
         )
         said = _("记下了，是第 %(n)s 条异议。%(day)s以前答复，写在这一页上；答复以前，决议不会生效。")
-        messages.success(request, said % {"n": made.order, "day": short_day(made.due_on)})
+        messages.success(request, said % {"n": made.order, "day": format_short_date(made.due_on)})
 
     if worker and (row.state == Resolution.State.POSTED or request.method == "POST"):
-        back = "deliberation:resolution_desk" if gate.may(by, "keep", row) else "deliberation:resolution"
-        subject = Subject(title=Truncator(row.text).chars(40), url=reverse(back, args=[number]), number=number)
+        back = "deliberation:resolution_desk" if gate.has_permission(by, "keep", row) else "deliberation:resolution"
+        subject = ActionSubject(title=Truncator(row.text).chars(40), url=reverse(back, args=[number]), number=number)
         note = _("原话和姓名不公开，答复公开。答复以前，决议不能生效。")
         return serve_action(request, subject, Action(_("登记异议"), act, kind, note=note, success=""))
     form = kind(request.POST or None)
-    if done(form, lambda _data: act(form)):
+    if submit_form_action(form, lambda _data: act(form)):
         return redirect("deliberation:resolution", number)
     context = {"resolution": row, "form": form}
-    return render(request, "deliberation/object.html", context, status=WRONG if form.is_bound else 200)
+    return render(request, "deliberation/object.html", context, status=INVALID_FORM_STATUS if form.is_bound else 200)

@@ -25,14 +25,14 @@ from mulin.apps.deliberation.rules.state import OPEN
 from mulin.apps.deliberation.views.meetings import meeting_of
 from mulin.core import gate
 from mulin.core.access import qr
-from mulin.core.exports import NOBODY, Disclosure, render_printout, uuids_in
+from mulin.core.exports import NOBODY, Disclosure, iter_column_uuids, render_printout
 from mulin.core.gate import Viewer
-from mulin.core.meetings.queries import roll
-from mulin.core.meetings.rules import entitled, voters
-from mulin.core.pages import Request, page
-from mulin.core.pdf_response import as_pdf
-from mulin.core.records.days import local_day
-from mulin.core.records.queries import latest_day
+from mulin.core.meetings.queries import list_visible_roll
+from mulin.core.meetings.rules import count_entitled_voters, list_voting_seats
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.pdf_response import render_pdf_response
+from mulin.core.records.days import to_local_date
+from mulin.core.records.queries import find_latest_sealed_day
 from mulin.engines import typeset
 from mulin.engines.typeset.press import Name
 
@@ -57,8 +57,12 @@ class Asked:
     def voters(self) -> int:
         """Return the number of voters present or, if there are none, the number entitled to attend."""
         state = self.page.state
-        there = len(voters(state.procedure, state, state.closed_at or self.now)) if state.procedure else self.page.total
-        return there or entitled(state)
+        there = (
+            len(list_voting_seats(state.procedure, state, state.closed_at or self.now))
+            if state.procedure
+            else self.page.total
+        )
+        return there or count_entitled_voters(state)
 
     def motion(self) -> str:
         """Return the text to vote on: of the motion in the query string, else of the pending or latest motion.
@@ -112,7 +116,7 @@ def _options(asked: Asked) -> Made:
 
 
 def _on_roll(asked: Asked) -> Disclosure:
-    people = uuids_in(roll(asked.page.meeting, asked.viewer), "person__uuid")
+    people = iter_column_uuids(list_visible_roll(asked.page.meeting, asked.viewer), "person__uuid")
     return Disclosure(people, "name", gettext_noop("打印会议签到表"))
 
 
@@ -122,7 +126,9 @@ PAPERS: dict[str, Paper] = {
     "sign-in": Paper(
         _("签到表"),
         "list",
-        lambda asked: before.sign_in(asked.page, asked.frame, list(roll(asked.page.meeting, asked.viewer))),
+        lambda asked: before.sign_in(
+            asked.page, asked.frame, list(list_visible_roll(asked.page.meeting, asked.viewer))
+        ),
         kept=True,
         discloses=_on_roll,
     ),
@@ -160,15 +166,15 @@ def _made(request: Request, number: str, name: str, now: datetime) -> tuple[Pape
         raise Http404
     viewer = request.viewer
     if paper.kept:
-        gate.need(viewer, "keep", row)
-    day = latest_day()
+        gate.require_permission(viewer, "keep", row)
+    day = find_latest_sealed_day()
     link = request.build_absolute_uri(reverse("deliberation:meeting", args=[number]))
-    around = frame(row, link=link, day=local_day(now), day_code=day.code if day else "")
+    around = frame(row, link=link, day=to_local_date(now), day_code=day.code if day else "")
     asked = Asked(shown(record(row), viewer, now=now, alone=True), around, viewer, now, request.GET)
     return paper, paper.make(asked), row.thread.place_path, paper.discloses(asked)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def paper(request: Request, number: str, name: str) -> HttpResponse:
     """Show a meeting's printout as a web page for printing from any browser."""
     kind, made, _whose, discloses = _made(request, number, name, timezone.now())
@@ -184,13 +190,13 @@ def paper(request: Request, number: str, name: str) -> HttpResponse:
 def _on_screen(piece: typeset.Piece) -> dict[str, Any]:
     """Return a printout's content as a template context, so that the browser lays it out instead of Typst."""
     content = piece.content()
-    drawn = qr.svg(piece.link, str(_("二维码"))) if content.get("qr") else ""  # type: ignore[attr-defined]
+    drawn = qr.render_qr_svg(piece.link, str(_("二维码"))) if content.get("qr") else ""  # type: ignore[attr-defined]
     return {**content, "heading": piece.heading, "blank": range(content.get("blank_rows", 0)), "drawn": drawn}
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def paper_pdf(request: Request, number: str, name: str) -> HttpResponse:
     """Return a meeting's printout as PDF, or redirect to the printable page if the server has no Chinese font."""
     kind, made, whose, discloses = _made(request, number, name, timezone.now())
-    answer = as_pdf(kind.kind, made, file=f"{number}-{name}", place_path=whose, discloses=discloses)
+    answer = render_pdf_response(kind.kind, made, file=f"{number}-{name}", place_path=whose, discloses=discloses)
     return answer if answer.status_code == HTTPStatus.OK else redirect("deliberation:paper", number, name)

@@ -10,8 +10,8 @@ from django.utils import timezone
 from mulin.apps.deliberation.models import Resolution
 from mulin.apps.deliberation.queries import resolutions as queries
 from mulin.core import gate
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import communities
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import list_communities
 
 ROWS = 20
 
@@ -19,13 +19,13 @@ ROWS = 20
 def resolution_of(request: Request, number: str) -> Resolution:
     """Return the resolution with this number if the viewer may read it."""
     rows = Resolution.objects.select_related(*queries.WHOLE)
-    return gate.get(rows, request.viewer, "read", thread__number=number)
+    return gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def resolutions(request: Request) -> HttpResponse:
     """List all resolutions, latest first."""
-    now, places = timezone.now(), list(communities())
+    now, places = timezone.now(), list(list_communities())
     state, within = request.GET.get("state", ""), request.GET.get("place", "")
     rows = queries.resolutions(
         request.viewer,
@@ -44,9 +44,12 @@ def resolutions(request: Request) -> HttpResponse:
     return render(request, "deliberation/resolutions.html", context)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def resolution(request: Request, number: str) -> HttpResponse:
     """Show a resolution's public page."""
     row, viewer = resolution_of(request, number), request.viewer
-    context = {"page": queries.shown(row, viewer, now=timezone.now()), "may_keep": gate.may(viewer, "keep", row)}
+    context = {
+        "page": queries.shown(row, viewer, now=timezone.now()),
+        "may_keep": gate.has_permission(viewer, "keep", row),
+    }
     return render(request, "deliberation/resolution.html", context)

@@ -32,14 +32,14 @@ from mulin.apps.voice.rules.words import ALOUD
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Household, Person
-from mulin.core.people.queries import living
-from mulin.core.places.address import leading
+from mulin.core.people.queries import list_current_residents
+from mulin.core.places.address import extract_leading_address
 from mulin.core.places.models import Place
-from mulin.core.places.queries import by_address
+from mulin.core.places.queries import find_place_by_address
 from mulin.core.records import attachments, idempotency, search
-from mulin.core.records.day_corrections import note_correction
-from mulin.core.records.locking import locked_or_404
-from mulin.core.records.sound import Sound
+from mulin.core.records.day_corrections import record_date_correction
+from mulin.core.records.locking import lock_row_or_404
+from mulin.core.records.sound import ValidatedRecording
 from mulin.core.refusals import Refusal
 
 
@@ -67,7 +67,7 @@ class Note:
     replaces: tuple[datetime, ...] = ()
     uuid: UUID = field(default_factory=uuid4)
     photos: tuple[bytes, ...] = ()
-    recording: Sound | None = None
+    recording: ValidatedRecording | None = None
 
 
 def write(*, note: Note, by: Viewer, now: datetime) -> DiaryEntry:
@@ -109,12 +109,12 @@ def write(*, note: Note, by: Viewer, now: datetime) -> DiaryEntry:
             keep_recording(entry, note.recording, now)
         if note.settled:
             _settle(entry, note.settled, now)
-        search.refresh(DIARY, [entry.pk])
+        search.refresh_search_index(DIARY, [entry.pk])
     return entry
 
 
 def _clean_photos(photos: Sequence[bytes]) -> list[bytes]:
-    cleaned = [attachments.clean(data) for data in photos]
+    cleaned = [attachments.sanitize_upload(data) for data in photos]
     if any(content_type != "image/jpeg" for _picture, content_type, *_size in cleaned):
         raise attachments.BadFile(_("照片请用 JPG、PNG 或 WebP 格式。"))
     return [picture for picture, *_rest in cleaned]
@@ -126,8 +126,8 @@ def _where(community: Place, door: str, text: str) -> tuple[str, Place]:
     Without an address, a known one at the start of the text counts (`3-201 王奶奶 水管漏`).
     """
     typed = door.strip()[:60]
-    begins = "" if typed else leading(text)
-    place = by_address(community.path, typed or begins) if typed or begins else None
+    begins = "" if typed else extract_leading_address(text)
+    place = find_place_by_address(community.path, typed or begins) if typed or begins else None
     return typed or (begins if place else ""), place or community
 
 
@@ -162,7 +162,7 @@ def _again(note: Note, text: str, *, by: Viewer, now: datetime) -> DiaryEntry:
         way=way.way, whom=way.whom.strip(), due_on=way.due_on
     ).exists():
         _settle(entry, way, now)
-    search.refresh(DIARY, [entry.pk])
+    search.refresh_search_index(DIARY, [entry.pk])
     return entry
 
 
@@ -172,8 +172,8 @@ def _versions(note: Note) -> list[str]:
 
 def take(uuid: UUID, *, by: Viewer) -> DiaryEntry:
     """Lock one of the actor's own diary entries."""
-    entry = locked_or_404(DiaryEntry, "place", uuid=uuid)
-    gate.need(by, "own", entry)
+    entry = lock_row_or_404(DiaryEntry, "place", uuid=uuid)
+    gate.require_permission(by, "own", entry)
     return entry
 
 
@@ -194,12 +194,12 @@ def change(
             raise Refusal(_("这条刚才在另一台设备上改过，没有存。请打开这一条看看，再改。"))
         before = entry.written_at
         if heard_at != entry.heard_at.replace(second=0, microsecond=0):  # the form shows minutes
-            note_correction(entry, gettext_noop("时间"), entry.heard_at, heard_at, ref=by.ref, now=now)
+            record_date_correction(entry, gettext_noop("时间"), entry.heard_at, heard_at, ref=by.ref, now=now)
         entry.text, entry.heard_at, entry.written_at = kept, heard_at, now
         entry.versions = " ".join([*(entry.versions.split() or [rules.moment(before)]), rules.moment(now)])
         entry.door, entry.place = _where(community, door, kept)
         entry.save(update_fields=["text", "door", "place", "heard_at", "written_at", "versions"])
-        search.refresh(DIARY, [entry.pk])
+        search.refresh_search_index(DIARY, [entry.pk])
 
 
 def add(*, uuid: UUID, text: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -207,9 +207,9 @@ def add(*, uuid: UUID, text: str, by: Viewer, now: datetime, key: str = "") -> N
     kept = rules.clean(text)
     with transaction.atomic():
         entry = take(uuid, by=by)
-        if idempotency.claim(key, now=now) is None:
+        if idempotency.claim_form_token(key, now=now) is None:
             DiaryAddition.objects.create(entry=entry, text=kept, at=now)
-            search.refresh(DIARY, [entry.pk])
+            search.refresh_search_index(DIARY, [entry.pk])
 
 
 def tag(*, uuid: UUID, people: Iterable[str], household: str, by: Viewer, now: datetime) -> None:  # noqa: ARG001
@@ -217,11 +217,13 @@ def tag(*, uuid: UUID, people: Iterable[str], household: str, by: Viewer, now: d
     with transaction.atomic():
         entry = take(uuid, by=by)
         wanted = set(people)
-        found = list(gate.visible(living().filter(uuid__in=wanted), by, "read"))
+        found = list(gate.filter_visible(list_current_residents().filter(uuid__in=wanted), by, "read"))
         if len(found) != len(wanted):
             raise Http404
         entry.people.set(found)
-        entry.household = gate.get(Household.objects.all(), by, "read", uuid=household) if household else None
+        entry.household = (
+            gate.get_visible_or_404(Household.objects.all(), by, "read", uuid=household) if household else None
+        )
         entry.save(update_fields=["household"])
 
 
@@ -230,9 +232,9 @@ def settle(*, uuid: UUID, settled: Settled, by: Viewer, now: datetime, key: str 
     rules.check_way(settled.way, settled.whom, settled.due_on)
     with transaction.atomic():
         entry = take(uuid, by=by)
-        if idempotency.claim(key, now=now) is None:
+        if idempotency.claim_form_token(key, now=now) is None:
             _settle(entry, settled, now)
-            search.refresh(DIARY, [entry.pk])
+            search.refresh_search_index(DIARY, [entry.pk])
 
 
 def done(*, uuid: UUID, thing: UUID | None, by: Viewer, now: datetime) -> None:
@@ -282,7 +284,7 @@ def draw(
             by=by,
             now=now,
             words="" if words.strip() == ALOUD else words,
-            recording=Sound(bytes(aloud.sound), aloud.content_type) if aloud else None,
+            recording=ValidatedRecording(bytes(aloud.sound), aloud.content_type) if aloud else None,
             channel=Channel.DIARY,
             kind=kind,
             place=place,

@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.diary.models import DiaryHandOver
-from mulin.core.access.actions.looks import look
+from mulin.core.access.actions.looks import log_access
 from mulin.core.access.models import Login
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
@@ -29,7 +29,7 @@ def hand_over(*, successor: UUID, by: Viewer, now: datetime) -> None:
     if reader.ref == by.ref:
         raise Refusal(_("不能交给自己。"))
     people = Person.objects.filter(diary_entries__author=by.ref).distinct().values_list("uuid", flat=True)
-    with look(subjects=list(people), field="diary", purpose=gettext_noop("民情日记交接"), by=reader, now=now):
+    with log_access(subjects=list(people), field="diary", purpose=gettext_noop("民情日记交接"), by=reader, now=now):
         if not DiaryHandOver.objects.filter(author=by.ref, successor=reader.ref, ended_at=None).update(at=now):
             DiaryHandOver.objects.create(author=by.ref, successor=reader.ref, at=now)
 

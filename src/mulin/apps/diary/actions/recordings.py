@@ -9,26 +9,26 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.diary.models import DiaryEntry, DiaryRecording
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM
-from mulin.core.jobs.work import Work
+from mulin.core.jobs.work import JobRun
 from mulin.core.records import sound
-from mulin.core.records.sound import Sound
+from mulin.core.records.sound import ValidatedRecording
 
 CONVERT = "diary.convert_recording"
 
 
-def keep_recording(entry: DiaryEntry, recording: Sound, now: datetime) -> None:
+def keep_recording(entry: DiaryEntry, recording: ValidatedRecording, now: datetime) -> None:
     """Store a new diary entry's recording and queue its conversion."""
     row = DiaryRecording.objects.create(entry=entry, sound=recording.data, content_type=recording.content_type)
-    jobs.ask(CONVERT, by=SYSTEM, now=now, facts={"recording": str(row.uuid)})
+    jobs.enqueue_job(CONVERT, by=SYSTEM, now=now, facts={"recording": str(row.uuid)})
 
 
-def _convert(work: Work) -> None:
+def _convert(work: JobRun) -> None:
     rows = DiaryRecording.objects.filter(uuid=work.facts["recording"])
     row = rows.first()
     if row is None or work.cursor.get("converted"):
         return
     with work.held():
-        converted = sound.convert(bytes(row.sound))
+        converted = sound.convert_to_aac(bytes(row.sound))
     if converted:
         with work.step(converted=True):
             rows.update(sound=converted.data, content_type=converted.content_type)

@@ -25,10 +25,10 @@ from mulin.apps.diary.queries import entries as queries
 from mulin.apps.diary.queries.book import books
 from mulin.apps.voice.desk.intake import own_communities
 from mulin.core.gate import Viewer
-from mulin.core.language import short_day
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
-from mulin.core.submit import submit
+from mulin.core.language import format_short_date
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
+from mulin.core.submit import refusal_as_form_error
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,
@@ -36,7 +36,7 @@ from mulin.core.workbench import (
     DateFilter,
     Link,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
     build_due_cell,
     serve_list,
@@ -79,7 +79,7 @@ def _show_handling(today: date, entry: DiaryEntry) -> Cell:
         due = "" if thing.done_at else build_due_cell(thing.due_on, today).text
         tags.append((f"{thing.get_way_display()} {due}".strip(), "warm" if late else "gold" if due else ""))
     if entry.follow_on and not entry.followed_at:
-        tags.append((_("%(day)s跟进") % {"day": short_day(entry.follow_on, today)}, "gold"))
+        tags.append((_("%(day)s跟进") % {"day": format_short_date(entry.follow_on, today)}, "gold"))
     numbers = " ".join(one.voice.thread.number for one in entry.drawn.all())
     return Cell(tags=tuple(tags), note=_("已转诉求 %(number)s") % {"number": numbers} if numbers else "")
 
@@ -102,26 +102,26 @@ def _filter_ways(rows: QuerySet[DiaryEntry], ways: list[str]) -> QuerySet[DiaryE
     return rows.filter(pk__in=DiaryThing.objects.filter(way__in=ways).values("entry"))
 
 
-def _list_views(open_count: int) -> list[ListView]:
+def _list_views(open_count: int) -> list[ListTab]:
     return [
-        ListView(_("全部日记"), reverse("diary:diary")),
-        ListView(_("待跟进"), reverse("diary:due"), open_count),
-        ListView(_("日记交接"), reverse("diary:handover")),
+        ListTab(_("全部日记"), reverse("diary:diary")),
+        ListTab(_("待跟进"), reverse("diary:due"), open_count),
+        ListTab(_("日记交接"), reverse("diary:handover")),
     ]
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def diary(request: Request) -> HttpResponse:
     """List the viewer's diary below the form for a new entry; a diary can be printed but never exported."""
     viewer, now = request.viewer, timezone.now()
     first = {"community": home_path(viewer), "heard_at": timezone.localtime(now), "uuid": uuids.uuid4()}
     form = DiaryForm(request.POST or None, communities=own_communities(viewer), initial=first)
     if form.is_valid():
-        with submit(form):
+        with refusal_as_form_error(form):
             actions.write(note=note_of(form.cleaned_data, now), by=viewer, now=now)
             messages.success(request, _("已存入日记，只有您自己看得到。"))
             return redirect("diary:diary")
-    today, bound = local_day(now), books(viewer)
+    today, bound = to_local_date(now), books(viewer)
     years = sorted({today.year, *(book.year for book in bound)}, reverse=True)
     open_count, late = queries.due_count(viewer, today=today)
     listing = Listing(
@@ -145,10 +145,10 @@ def diary(request: Request) -> HttpResponse:
     return render_list(request, listing, "diary/diary.html", context)
 
 
-@page(verb="voice.record")
+@declare_page_access(verb="voice.record")
 def due(request: Request) -> HttpResponse:
     """List the viewer's supervised issues and planned follow-ups, overdue ones first."""
-    viewer, today = request.viewer, local_day(timezone.now())
+    viewer, today = request.viewer, to_local_date(timezone.now())
     rows = queries.list_open(viewer)
 
     def show_button(row: queries.Due) -> Cell:

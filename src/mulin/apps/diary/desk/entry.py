@@ -25,23 +25,23 @@ from mulin.apps.diary.rules import digest, may_change
 from mulin.apps.voice.actions import whereabouts
 from mulin.apps.voice.desk.intake import own_communities
 from mulin.core import gate
-from mulin.core.language import local, short_day
-from mulin.core.pages import Request, page
+from mulin.core.language import format_short_date, to_local_time
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
-from mulin.core.places.actions import door
-from mulin.core.places.address import leading
+from mulin.core.places.actions import get_or_create_door
+from mulin.core.places.address import extract_leading_address
 from mulin.core.places.models import Place
-from mulin.core.places.queries import community_path
+from mulin.core.places.queries import get_community_path
 from mulin.core.records import sound
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_cell, serve_action, serve_record
 
 
 def _draw_voice(request: Request, entry: DiaryEntry, people: list[Person], now: datetime, form: DrawForm) -> None:
     data, by, place = form.cleaned_data, request.viewer, entry.place
     if data["door"].strip():
-        community = Place.objects.get(path=community_path(entry.place.path))
-        place = door(community=community, text=data["door"], by=by, now=now)
+        community = Place.objects.get(path=get_community_path(entry.place.path))
+        place = get_or_create_door(community=community, text=data["door"], by=by, now=now)
     slip = actions.draw(
         uuid=entry.uuid,
         words=data["words"],
@@ -71,9 +71,9 @@ def _build_actions(request: Request, entry: DiaryEntry, now: datetime) -> dict[s
     households, people = queries.living_at(entry, viewer)
     likely = [str(one.uuid) for one in list(entry.people.all()) or queries.called(people, entry.text)]
     to_draw = {"words": entry.text, "person": likely[0] if len(likely) == 1 else ""}
-    to_draw["door" if leading(entry.door) else "where"] = entry.door  # 北门车棚 is a place, but no door
-    written = {"community": community_path(entry.place.path), "door": entry.door, "text": entry.text}
-    written |= {"heard_at": local(entry.heard_at), "seen": digest(entry.text)}  # type: ignore[dict-item]
+    to_draw["door" if extract_leading_address(entry.door) else "where"] = entry.door  # 北门车棚 is a place, but no door
+    written = {"community": get_community_path(entry.place.path), "door": entry.door, "text": entry.text}
+    written |= {"heard_at": to_local_time(entry.heard_at), "seen": digest(entry.text)}  # type: ignore[dict-item]
     tagged = {"person": likely, "household": str(entry.household.uuid) if entry.household else ""}
 
     recorded = DiaryRecording.objects.filter(entry=entry)
@@ -150,15 +150,18 @@ def _list_history(parts: dict[str, Any]) -> Iterator[TimelineItem]:
         yield TimelineItem(drawn.at, title, quote=drawn.voice.words.text, href=href, icon="send")
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def show_entry(request: Request, uuid: UUID, what: str = "") -> HttpResponse:
     """Show a diary entry with its photos and history; `what` serves one action at its own URL."""
     viewer, now = request.viewer, timezone.now()
-    entry = gate.get(DiaryEntry.objects.select_related("place", "household"), viewer, "read", uuid=uuid)
-    own = gate.may(viewer, "own", entry)
+    entry = gate.get_visible_or_404(DiaryEntry.objects.select_related("place", "household"), viewer, "read", uuid=uuid)
+    own = gate.has_permission(viewer, "own", entry)
 
     def build_context() -> dict[str, Any]:
-        parts, today = queries.parts(entry, None if own else queries.handed_at(viewer, entry.author)), local_day(now)
+        parts, today = (
+            queries.parts(entry, None if own else queries.handed_at(viewer, entry.author)),
+            to_local_date(now),
+        )
         return {
             "entry": entry,
             "own": own,
@@ -172,7 +175,7 @@ def show_entry(request: Request, uuid: UUID, what: str = "") -> HttpResponse:
         }
 
     record = Record(
-        title=f"{short_day(local_day(entry.heard_at), local_day(now))} {entry.door or entry.place.title}",
+        title=f"{format_short_date(to_local_date(entry.heard_at), to_local_date(now))} {entry.door or entry.place.title}",
         url=reverse("diary:entry", args=[uuid]),
         parent=Link(_("民情日记"), reverse("diary:diary")),
         template="diary/entry.html",
@@ -189,25 +192,25 @@ def show_entry(request: Request, uuid: UUID, what: str = "") -> HttpResponse:
     return serve_action(request, record, offered[what], what)
 
 
-@page(verb="voice.record")
+@declare_page_access(verb="voice.record")
 def show_photo(request: Request, uuid: UUID) -> HttpResponse:
     """Return a diary photo to anybody who may read its entry."""
-    readable = gate.visible(DiaryEntry.objects.all(), request.viewer, "read")
+    readable = gate.filter_visible(DiaryEntry.objects.all(), request.viewer, "read")
     photo = get_object_or_404(DiaryPhoto, uuid=uuid, entry__in=readable)
     response = HttpResponse(bytes(photo.picture), content_type="image/jpeg")
     patch_cache_control(response, private=True, no_store=True)
     return response
 
 
-@page(verb="voice.record")
+@declare_page_access(verb="voice.record")
 def play_recording(request: Request, uuid: UUID) -> HttpResponse:
     """Return a diary recording to anybody who may read its entry."""
-    readable = gate.visible(DiaryEntry.objects.all(), request.viewer, "read")
+    readable = gate.filter_visible(DiaryEntry.objects.all(), request.viewer, "read")
     row = get_object_or_404(DiaryRecording, uuid=uuid, entry__in=readable)
-    return sound.serve(request, bytes(row.sound), row.content_type)
+    return sound.serve_recording(request, bytes(row.sound), row.content_type)
 
 
-@page(verb="voice.record", get=False, post=True)
+@declare_page_access(verb="voice.record", get=False, post=True)
 def mark_done(request: Request, uuid: UUID, thing: UUID | None = None) -> HttpResponse:
     """Mark a supervised issue as done, or a diary entry as followed up."""
     actions.done(uuid=uuid, thing=thing, by=request.viewer, now=timezone.now())

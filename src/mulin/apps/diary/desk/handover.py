@@ -18,13 +18,23 @@ from mulin.apps.diary.forms import HandOverForm
 from mulin.apps.diary.models import DiaryHandOver
 from mulin.apps.diary.queries import entries as queries
 from mulin.apps.diary.queries.book import books
-from mulin.core.access.naming import names
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
-from mulin.core.workbench import Action, Cell, Column, DateFilter, Link, Listing, Subject, serve_action, serve_list
+from mulin.core.access.naming import get_public_actor_names
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
+from mulin.core.workbench import (
+    Action,
+    ActionSubject,
+    Cell,
+    Column,
+    DateFilter,
+    Link,
+    Listing,
+    serve_action,
+    serve_list,
+)
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def handover(request: Request) -> HttpResponse:
     """List the diary handovers from and to the viewer, with a form for a new one."""
     viewer, now = request.viewer, timezone.now()
@@ -37,11 +47,11 @@ def handover(request: Request) -> HttpResponse:
         success=_("已交接，同事可以查看到现在为止的日记。"),
     )
     if request.method == "POST":
-        return serve_action(request, Subject(title=title, url=request.path, parent=parent), action, "give")
+        return serve_action(request, ActionSubject(title=title, url=request.path, parent=parent), action, "give")
     rows = list(
         DiaryHandOver.objects.filter(Q(author=viewer.ref) | Q(successor=viewer.ref), ended_at=None).order_by("pk")
     )
-    told = names([ref for row in rows for ref in (row.author, row.successor)])
+    told = get_public_actor_names([ref for row in rows for ref in (row.author, row.successor)])
 
     def show_diary(row: DiaryHandOver) -> Cell:
         if row.author == viewer.ref:
@@ -70,7 +80,7 @@ def handover(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@page(verb="voice.record", get=False, post=True)
+@declare_page_access(verb="voice.record", get=False, post=True)
 def back(request: Request, uuid: UUID) -> HttpResponse:
     """Let a diary's writer revoke a colleague's access."""
     take_back(handover=uuid, by=request.viewer, now=timezone.now())
@@ -78,18 +88,18 @@ def back(request: Request, uuid: UUID) -> HttpResponse:
     return redirect("diary:handover")
 
 
-@page(verb="voice.record")
+@declare_page_access(verb="voice.record")
 def handed(request: Request, uuid: UUID) -> HttpResponse:
     """Show, read-only, a colleague's diary that was handed over to the viewer."""
     viewer, author = request.viewer, f"login:{uuid}"
     until = queries.handed_at(viewer, author)
     listing = Listing(
-        title=_("%(name)s 的日记") % {"name": names([author]).get(author, "")},
+        title=_("%(name)s 的日记") % {"name": get_public_actor_names([author]).get(author, "")},
         subtitle=_("交接给您的，只能查看"),
         parent=Link(_("日记交接"), reverse("diary:handover")),
         rows=queries.entries(viewer, author=author, until=until),
         filters=[DateFilter(_("日期"), "heard_at__date")],
-        columns=build_entry_columns(local_day(timezone.now())),
+        columns=build_entry_columns(to_local_date(timezone.now())),
         export=None,
         empty=_("还没有日记"),
         per_page=queries.ROWS,

@@ -21,11 +21,11 @@ from mulin.apps.diary.forms import NoteForm
 from mulin.apps.voice.desk.intake import own_communities
 from mulin.core import offline
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.refusals import Refusal
-from mulin.core.submit import status, submit
+from mulin.core.submit import get_form_status_code, refusal_as_form_error
 
-SHELL = offline.Shell(
+SHELL = offline.OfflineShell(
     "note",
     "diary:note_shell",
     "^/desk/diary/note/",
@@ -61,7 +61,7 @@ def _save_note(data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, st
     return _("已存入日记，只有您自己看得到。"), reverse("diary:entry", args=[entry.uuid])
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def take_note(request: Request) -> HttpResponse:
     """Serve the quick-note form; its script stores a note on the phone first, else the form posts here."""
     viewer, now = request.viewer, timezone.now()
@@ -69,14 +69,14 @@ def take_note(request: Request) -> HttpResponse:
     initial = {"community": home_path(viewer), "uuid": uuid4(), **asked}
     form = NoteForm(request.POST or None, request.FILES or None, communities=own_communities(viewer), initial=initial)
     if form.is_valid():
-        with submit(form, files="photos"):
+        with refusal_as_form_error(form, files="photos"):
             said, url = _save_note(form.cleaned_data, viewer, now)
             messages.success(request, said)
             return redirect(url)
-    return render(request, "diary/note.html", {"form": form}, status=status(request))
+    return render(request, "diary/note.html", {"form": form}, status=get_form_status_code(request))
 
 
-@page(verb="voice.record", get=False, post=True)
+@declare_page_access(verb="voice.record", get=False, post=True)
 def receive_note(request: Request) -> HttpResponse:
     """Accept a note from a phone: 200 when saved, 422 with the reason, 409 if it is another worker's."""
     viewer = request.viewer
@@ -92,13 +92,13 @@ def receive_note(request: Request) -> HttpResponse:
     return JsonResponse({"said": said, "url": url})
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def show_shell(request: Request) -> HttpResponse:
     """Return the quick-note page that a phone caches for offline use; it holds no personal data."""
     return render(request, "diary/note_shell.html", {"form": NoteForm(communities=own_communities(Viewer()))})
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def serve_worker(request: Request) -> HttpResponse:
     """Return the service worker of the quick-note page."""
-    return offline.worker(request, SHELL)
+    return offline.serve_service_worker(request, SHELL)

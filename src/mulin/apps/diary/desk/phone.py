@@ -20,11 +20,11 @@ from mulin.apps.diary.forms import DiaryForm
 from mulin.apps.voice.desk.intake import own_communities
 from mulin.core import offline
 from mulin.core.gate import Viewer
-from mulin.core.offline import Shell
-from mulin.core.pages import Request, page
+from mulin.core.offline import OfflineShell
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.refusals import Refusal
 
-SHELL = Shell(
+SHELL = OfflineShell(
     "diary",
     "diary:shell",
     "^/desk/diary/",
@@ -48,7 +48,7 @@ def refuse_form(form: Form) -> JsonResponse:
     return JsonResponse({"error": " ".join(wrong)}, status=422)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def who(request: Request) -> HttpResponse:
     """Tell the phone who is signed in before it shows or sends drafts; the owner is empty if no worker is."""
     viewer = request.viewer
@@ -68,7 +68,7 @@ def who(request: Request) -> HttpResponse:
     return answer
 
 
-@page(verb="voice.record", get=False, post=True)
+@declare_page_access(verb="voice.record", get=False, post=True)
 def send(request: Request) -> HttpResponse:
     """Accept an entry from a phone: 200 when saved, 422 with the reason, 409 if it is another worker's."""
     viewer, now = request.viewer, timezone.now()
@@ -84,14 +84,14 @@ def send(request: Request) -> HttpResponse:
     return JsonResponse({"uuid": str(entry.uuid)})
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def shell(request: Request) -> HttpResponse:
     """Return the diary form that a phone caches for offline use; it holds no personal data."""
     form = DiaryForm(communities=own_communities(Viewer()))
     return render(request, "diary/shell.html", {"form": form})
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def worker(request: Request) -> HttpResponse:
     """Return the diary's service worker, whose URL limits its scope to the diary's pages."""
-    return offline.worker(request, SHELL)
+    return offline.serve_service_worker(request, SHELL)

@@ -18,15 +18,15 @@ from django.utils.translation import gettext_noop
 from mulin.apps.diary.paper import copy_pdf, volume_pdf
 from mulin.apps.diary.queries import book as queries
 from mulin.apps.diary.queries.entries import ROWS, handed_at
-from mulin.core.access.actions.looks import look
-from mulin.core.access.naming import names
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
+from mulin.core.access.actions.looks import log_access
+from mulin.core.access.naming import get_public_actor_names
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
 
 YEARS = range(1900, 3000)
 
 
-@page(verb="voice.record")
+@declare_page_access(verb="voice.record")
 def volume(request: Request, year: int, part: int = 0, uuid: UUID | None = None) -> HttpResponse:
     """Return the PDF of a year's diary: the viewer's own or, with `uuid`, one that a colleague handed over."""
     viewer = request.viewer
@@ -35,11 +35,11 @@ def volume(request: Request, year: int, part: int = 0, uuid: UUID | None = None)
     if year not in YEARS:
         raise Http404
     rows = queries.written_in(viewer, year, part, author=author, until=until)
-    writer = names([author]).get(author, "") or _("已经离开的社工")
+    writer = get_public_actor_names([author]).get(author, "") or _("已经离开的社工")
     return volume_pdf(rows, writer=writer, year=year, part=part, until=until)
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def about(request: Request, uuid: UUID) -> HttpResponse:
     """List the viewer's entries about one person, to select and print for that person; each access is logged."""
     viewer, now = request.viewer, timezone.now()
@@ -52,6 +52,6 @@ def about(request: Request, uuid: UUID) -> HttpResponse:
         messages.error(request, _("请先勾选要打印的日记。"))
         return redirect("diary:about", uuid=uuid)
     if wanted:
-        return copy_pdf(person, wanted, writer=viewer.name, today=local_day(now))
-    with look(subjects=[person.uuid], field="diary", purpose=gettext_noop("把日记抄给本人"), by=viewer, now=now):
-        return render(request, "diary/about.html", {"person": person, "page": shown, "today": local_day(now)})
+        return copy_pdf(person, wanted, writer=viewer.name, today=to_local_date(now))
+    with log_access(subjects=[person.uuid], field="diary", purpose=gettext_noop("把日记抄给本人"), by=viewer, now=now):
+        return render(request, "diary/about.html", {"person": person, "page": shown, "today": to_local_date(now)})

@@ -34,7 +34,7 @@ class Book:
 
 def books(viewer: Viewer, *, author: str = "") -> list[Book]:
     """Return the volumes of the viewer's own or a handed-over diary, latest year first."""
-    rows = gate.visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "print")
+    rows = gate.filter_visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "print")
     years = rows.annotate(year=ExtractYear("heard_at", tzinfo=ZONE)).order_by().values("year").annotate(n=Count("pk"))
     found = []
     for year, count in sorted(years.values_list("year", "n"), reverse=True):
@@ -47,7 +47,7 @@ def written_in(
     viewer: Viewer, year: int, part: int, *, author: str = "", until: datetime | None = None
 ) -> list[DiaryEntry]:
     """Return a diary volume's entries in the order they were heard; raise 404 if there are none."""
-    rows = gate.visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "print")
+    rows = gate.filter_visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "print")
     rows = _full(of_year(rows, year), until).order_by("heard_at", "written_at", "pk")
     start = max(0, part - 1) * BOUND
     found = list(rows[start : start + BOUND])
@@ -61,7 +61,7 @@ def about(viewer: Viewer, person: UUID) -> tuple[Person, QuerySet[DiaryEntry]]:
     whom = Person.objects.filter(uuid=person).first()
     if whom is None:
         raise Http404
-    rows = gate.visible(mentions(whom).filter(author=viewer.ref), viewer, "print").select_related("place")
+    rows = gate.filter_visible(mentions(whom).filter(author=viewer.ref), viewer, "print").select_related("place")
     parts = [Prefetch("things", DiaryThing.objects.order_by("pk")), Prefetch("additions", _ADDED)]
     return whom, rows.prefetch_related("people", *parts)
 

@@ -16,16 +16,16 @@ from mulin.apps.diary.search import DIARY, marks_of
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Household, Person
-from mulin.core.people.queries import living
+from mulin.core.people.queries import list_current_residents
 from mulin.core.records import search
-from mulin.core.records.days import midnight
+from mulin.core.records.days import start_of_day
 
 ROWS = 20
 
 
 def entries(viewer: Viewer, *, author: str = "", until: datetime | None = None) -> QuerySet[DiaryEntry]:
     """Return the viewer's own or a handed-over diary, latest first, with the parts written up to `until`."""
-    rows = gate.visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "list")
+    rows = gate.filter_visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "list")
     return whole(rows, until).order_by("-heard_at", "-written_at", "-pk")
 
 
@@ -48,12 +48,12 @@ def handed_at(viewer: Viewer, author: str) -> datetime:
 
 def found(viewer: Viewer, words: str) -> QuerySet[DiaryEntry]:
     """Return the viewer's own diary entries that contain every word, most recently written first."""
-    rows = gate.visible(DiaryEntry.objects.all(), viewer, "search")
-    return whole(search.matching(rows, DIARY, words, marks=marks_of(viewer.ref)))
+    rows = gate.filter_visible(DiaryEntry.objects.all(), viewer, "search")
+    return whole(search.filter_by_search(rows, DIARY, words, marks=marks_of(viewer.ref)))
 
 
 def of_year(rows: QuerySet[DiaryEntry], year: int) -> QuerySet[DiaryEntry]:
-    return rows.filter(heard_at__gte=midnight(date(year, 1, 1)), heard_at__lt=midnight(date(year + 1, 1, 1)))
+    return rows.filter(heard_at__gte=start_of_day(date(year, 1, 1)), heard_at__lt=start_of_day(date(year + 1, 1, 1)))
 
 
 def parts(entry: DiaryEntry, until: datetime | None) -> dict[str, QuerySet[Any]]:
@@ -100,11 +100,11 @@ def due_count(viewer: Viewer, *, today: date) -> tuple[int, int]:
 def living_at(entry: DiaryEntry, viewer: Viewer) -> tuple[list[Household], list[Person]]:
     """Return the households and people at a diary entry's address that the viewer may see."""
     households = list(
-        gate.visible(Household.objects.filter(door=entry.place_id), viewer, "read").order_by("label", "pk")
+        gate.filter_visible(Household.objects.filter(door=entry.place_id), viewer, "read").order_by("label", "pk")
     )
     chosen = Q(pk__in=entry.people.values("pk"))
-    rows = living().filter(Q(place=entry.place_id) | chosen).filter(Q(place__kind="door") | chosen)
-    people = list(gate.visible(rows, viewer, "read").order_by("birth_year", "pk")[:50])
+    rows = list_current_residents().filter(Q(place=entry.place_id) | chosen).filter(Q(place__kind="door") | chosen)
+    people = list(gate.filter_visible(rows, viewer, "read").order_by("birth_year", "pk")[:50])
     return households, people
 
 

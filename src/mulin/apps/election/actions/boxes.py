@@ -16,11 +16,11 @@ from mulin.apps.election.queries.file import custody_digest
 from mulin.apps.election.queries.plan import against_names
 from mulin.apps.election.rules import ballots, marks, voting
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.meetings.actions.calling import line
+from mulin.core.meetings.actions.calling import clean_required_line
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key
-from mulin.core.refusals import Refusal, need
-from mulin.core.typed import plain
+from mulin.core.places.normal import build_name_key
+from mulin.core.refusals import Refusal, require
+from mulin.core.typed import normalize_input
 
 
 def add_box(
@@ -30,12 +30,15 @@ def add_box(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        boxes, said = held.row.boxes.filter(order__in=held.state.boxes), line(name, 40, _("请写票箱的名称。"))
-        need(not held.state.rules.in_hall, _("这种选举只在会场里投票。"))
-        need(not boxes.filter(name=said).exists(), _("已经有一个票箱叫这个名称了。"))
+        boxes, said = (
+            held.row.boxes.filter(order__in=held.state.boxes),
+            clean_required_line(name, 40, _("请写票箱的名称。")),
+        )
+        require(not held.state.rules.in_hall, _("这种选举只在会场里投票。"))
+        require(not boxes.filter(name=said).exists(), _("已经有一个票箱叫这个名称了。"))
         first = all(held.state.boxes.values())
-        need(mobile or first or places, _("请选住在哪里的人到这个站投票。"))
-        need(not (mobile and places), _("流动票箱不按住处分：请在选民名单里给要上门的人选上它。"))
+        require(mobile or first or places, _("请选住在哪里的人到这个站投票。"))
+        require(not (mobile and places), _("流动票箱不按住处分：请在选民名单里给要上门的人选上它。"))
         if other := boxes.filter(places__in=places).first():
             raise Refusal(_("有的地方已经分给%(box)s了。") % {"box": other.name})
         order = held.row.boxes.aggregate(last=Max("order", default=0))["last"] + 1
@@ -47,9 +50,9 @@ def remove_box(*, number: str, box: int, by: Viewer, now: datetime, key: str = "
     """Remove a ballot box and send its voters to the first polling station."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            need(not held.state.rules.in_hall, _("这种选举只在会场里投票。"))
+            require(not held.state.rules.in_hall, _("这种选举只在会场里投票。"))
             held.apply_entry("box_removed", {"box": box})
-            need(not held.state.running or not all(held.state.boxes.values()), _("请先设一个投票站。"))
+            require(not held.state.running or not all(held.state.boxes.values()), _("请先设一个投票站。"))
             served = held.row.voters.filter(box__order=box)
             held.notify_people([one.person for one in served.select_related("person")], NOT_BROUGHT)
             served.update(box=None)
@@ -61,16 +64,16 @@ def print_ballots(*, number: str, printed: int, by: Viewer, now: datetime, key: 
         if held.is_replay:
             return
         against = against_names(held)
-        need(not against, "".join(against))
+        require(not against, "".join(against))
         listed, present = held.headcount
         least = held.state.rules.turnout.least(listed) if present else listed
-        need(printed >= least, _("至少要印 %(n)s 张。") % {"n": least})
+        require(printed >= least, _("至少要印 %(n)s 张。") % {"n": least})
         names = {post.key: held.sort_by_stroke_order(post.names) for post in ballots.next_ballot(held.state).posts}
         held.apply_entry("ballots_printed", {"names": names, "printed": printed, "listed": listed})
 
 
 def _seal(typed: str) -> str:
-    return plain(typed).upper().replace(" ", "")
+    return normalize_input(typed).upper().replace(" ", "")
 
 
 def hand_box(
@@ -89,15 +92,17 @@ def hand_box(
         if held.is_replay:
             return
         vote, names = voting.current(held.state, "voting"), marks.names(keepers)
-        need(box in held.state.boxes and _seal(seal), _("请选票箱，写上封条号。"))
-        need(len(set(map(name_key, names))) == len(names) >= 2, _("请写至少两位看管的人，名字之间用顿号隔开。"))
+        require(box in held.state.boxes and _seal(seal), _("请选票箱，写上封条号。"))
+        require(
+            len(set(map(build_name_key, names))) == len(names) >= 2, _("请写至少两位看管的人，名字之间用顿号隔开。")
+        )
         for name in names:
             held.require_no_conflict(name)
         before, moment = held.boxes[box].custody.filter(vote=vote.number).last(), at or now
-        need(moment <= now + timedelta(minutes=5), _("这个时间还没有到。"))
-        need(before is None or before.at.replace(second=0, microsecond=0) <= moment, _("这个时间比上一次交接还早。"))
+        require(moment <= now + timedelta(minutes=5), _("这个时间还没有到。"))
+        require(before is None or before.at.replace(second=0, microsecond=0) <= moment, _("这个时间比上一次交接还早。"))
         row = Custody(box=held.boxes[box], vote=vote.number, keepers="、".join(names), seal=_seal(seal), at=moment)
-        need(len(row.keepers) <= 400 and len(row.seal) <= 40, _("写得太长了。"))
+        require(len(row.keepers) <= 400 and len(row.seal) <= 40, _("写得太长了。"))
         # The public entry holds only the number of custodians and a digest, not their names.
         held.apply_entry(
             "box_handed", {"box": box, "seal": row.seal, "keepers": len(names), "digest": custody_digest(row)}
@@ -145,7 +150,7 @@ def begin_count(*, number: str, mixed: bool, by: Viewer, now: datetime, key: str
         held.apply_entry("count_begun", {**_headcount(held)})
         # Ballots of several boxes are mixed first: counting a small box alone would show who voted for whom.
         needless = len(held.state.boxes) == 1 or not held.state.running
-        need(mixed or needless, _("请先把各箱的票倒在一起混匀，再分到各桌：小票箱单独计，就看得出谁选了谁。"))
+        require(mixed or needless, _("请先把各箱的票倒在一起混匀，再分到各桌：小票箱单独计，就看得出谁选了谁。"))
 
 
 def void(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -154,5 +159,5 @@ def void(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") 
         if not held.is_replay:
             # Or whoever runs it could annul a published result by ordering a recount first.
             recount = held.state.running and held.state.running.recounts
-            need(not recount or by.ref == SYSTEM.ref or oversees(by, held.row), _("选举无效要由街道（乡镇）认定。"))
-            held.apply_entry("ballots_voided", {"reason": line(reason, 200, _("请写为什么。"))})
+            require(not recount or by.ref == SYSTEM.ref or oversees(by, held.row), _("选举无效要由街道（乡镇）认定。"))
+            held.apply_entry("ballots_voided", {"reason": clean_required_line(reason, 200, _("请写为什么。"))})

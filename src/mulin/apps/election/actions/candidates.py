@@ -18,13 +18,13 @@ from mulin.apps.election.queries.file import candidate_digest
 from mulin.apps.election.rules import marks, preparing, wording
 from mulin.apps.election.rules.usual import Rules
 from mulin.core import gate
-from mulin.core.access.actions.tasks import release_tasks
+from mulin.core.access.actions.tasks import release_tasks_of_barred_staff
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.meetings.actions.calling import line, paragraphs
+from mulin.core.meetings.actions.calling import clean_long_text, clean_required_line
 from mulin.core.people.life_events import fill_vacancy
 from mulin.core.places.models import Kind
-from mulin.core.places.normal import name_key, tidy
-from mulin.core.refusals import need
+from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.refusals import require
 
 MOST_PLEDGES = 5
 _BY = Candidate.Proposer
@@ -52,7 +52,7 @@ def find_kin(held: ElectionTransaction, row: Candidate, said: Sequence[int]) -> 
 
 
 def _check(held: ElectionTransaction, row: Candidate, checker: str, kin: Sequence[int] = ()) -> None:
-    row.checker = line(checker, 80, _("请写是谁审查的。"))
+    row.checker = clean_required_line(checker, 80, _("请写是谁审查的。"))
     row.save(update_fields=["checker"])  # first: with it a name that was written in stands, and cannot check itself
     for name in marks.names(row.checker):
         held.require_no_conflict(name)
@@ -82,11 +82,13 @@ def _set_apart(held: ElectionTransaction, row: Candidate) -> None:
     by, election = held.writer.by, held.row
     hers = election.voters.filter(person=row.person) if row.person else election.voters.filter(name=row.name)
     holds = hers.filter(held__isnull=False)
-    need(not holds.exists(), _("%(name)s 接受了别人的委托。候选人不能接受委托，请先撤回。") % {"name": row.name})
+    require(not holds.exists(), _("%(name)s 接受了别人的委托。候选人不能接受委托，请先撤回。") % {"name": row.name})
     said = _("自己或者家里人当候选人，这次选举就要交给别人办：请街道办来登记这一位。")
-    need(by.ref == SYSTEM.ref or gate.may(by, "run", election), said)
+    require(by.ref == SYSTEM.ref or gate.has_permission(by, "run", election), said)
     numbers = [held.number, *([election.meeting.thread.number] if election.meeting else [])]
-    release_tasks(keys=numbers, barred=lambda one: recused(one).filter(election=election).exists(), now=held.writer.now)
+    release_tasks_of_barred_staff(
+        keys=numbers, barred=lambda one: recused(one).filter(election=election).exists(), now=held.writer.now
+    )
 
 
 def nominate(
@@ -110,19 +112,25 @@ def nominate(
         if held.is_replay:
             return
         (person, name), rules = named(who), held.state.rules
-        need(proposer in list_proposers(rules), _("请选是谁提名的。"))
+        require(proposer in list_proposers(rules), _("请选是谁提名的。"))
         if person:
             why = against_age(person, held.state.day, of_age=of_age)
-            need(not why, why)
-        others = [one for one in held.candidates.values() if not one.withdrawn and name_key(one.name) == name_key(name)]
-        need(not any(one.person == person for one in others if person), _("%(name)s 已经是候选人了。") % {"name": name})
+            require(not why, why)
+        others = [
+            one
+            for one in held.candidates.values()
+            if not one.withdrawn and build_name_key(one.name) == build_name_key(name)
+        ]
+        require(
+            not any(one.person == person for one in others if person), _("%(name)s 已经是候选人了。") % {"name": name}
+        )
         said = _("已经有一位候选人叫%(name)s。确实是另一位，请写上区别，比如住哪个小区、哪年生的。")
-        need(not others or tidy(note), said % {"name": name})
+        require(not others or collapse_whitespace(note), said % {"name": name})
         row = held.row.candidates.create(
             order=len(held.candidates) + 1,
             person=person,
             name=name,
-            note=tidy(note)[:30],
+            note=collapse_whitespace(note)[:30],
             proposer=proposer,
             proposers=proposers or 0,
         )
@@ -140,7 +148,7 @@ def nominate(
             },
         )
         _undo_checks(held, row)
-        if tidy(checker):
+        if collapse_whitespace(checker):
             _check(held, row, checker)
         held.notify_people([person], "您被提名为候选人。不愿意参选，请告诉选举委员会。")
 
@@ -170,7 +178,7 @@ def nominate_several(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        need(nominees, _("请至少写一位。"))
+        require(nominees, _("请至少写一位。"))
         for one in nominees:
             nominate(
                 number=number,
@@ -205,13 +213,13 @@ def describe(
             return
         row, state = _candidate(held, order), held.state
         before = (row.speech, [(one.text, one.due_on) for one in row.pledges.all()])
-        said = [(line(text, 120, _("请写承诺的内容。")), day) for text, day in pledges[:MOST_PLEDGES]]
+        said = [(clean_required_line(text, 120, _("请写承诺的内容。")), day) for text, day in pledges[:MOST_PLEDGES]]
         last = state.day + timedelta(days=366 * state.rules.term_years)
-        need(
+        require(
             all(day is None or state.day < day <= last for _text, day in said),
             _("承诺的日子要在选举日以后、任期以内。"),
         )
-        row.note, row.speech = tidy(note)[:30], paragraphs(speech, 1000)
+        row.note, row.speech = collapse_whitespace(note)[:30], clean_long_text(speech, 1000)
         row.save(update_fields=["note", "speech"])
         row.pledges.all().delete()
         rows = Pledge.objects.bulk_create(Pledge(candidate=row, text=text, due_on=day) for text, day in said)
@@ -231,7 +239,7 @@ def check(
             return
         row = _candidate(held, order)
         why = against_age(row.person, held.state.day, of_age=True) if row.person else ""
-        need(not why, why)
+        require(not why, why)
         _check(held, row, checker, kin)
         # A write-in was never nominated, so the checks made at nomination are made now.
         if row.proposer == _BY.BALLOT:
@@ -254,8 +262,10 @@ def withdraw(*, number: str, order: int, reason: str, by: Viewer, now: datetime,
         if held.is_replay:
             return
         row = _candidate(held, order)
-        held.apply_entry("candidate_withdrew", {"key": str(order), "reason": line(reason, 120, _("请写为什么。"))})
+        held.apply_entry(
+            "candidate_withdrew", {"key": str(order), "reason": clean_required_line(reason, 120, _("请写为什么。"))}
+        )
         row.withdrawn = True
         row.save(update_fields=["withdrawn"])
         fill_vacancy(name_vacancy(row))
-        held.notify_people([row.person], f"记下了您不再是候选人：{tidy(reason)}")
+        held.notify_people([row.person], f"记下了您不再是候选人：{collapse_whitespace(reason)}")

@@ -14,15 +14,15 @@ from mulin.apps.election.models import Election
 from mulin.apps.election.policies import oversees
 from mulin.apps.election.rules.contesting import COMMITTEE, HIGHER
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.eligibility import need_eligible
+from mulin.core.groups.eligibility import require_eligible_for_office
 from mulin.core.groups.models import Group, Office
-from mulin.core.groups.serving import need_independent
-from mulin.core.meetings.actions.calling import line, paragraphs
+from mulin.core.groups.serving import require_supervisor_independence
+from mulin.core.meetings.actions.calling import clean_long_text, clean_required_line
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked
-from mulin.core.records.sealed import seal
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.locking import lock_row
+from mulin.core.records.sealed import store_sealed_text
+from mulin.core.refusals import Refusal, require
 
 A_DAY = timedelta(days=1)
 
@@ -41,13 +41,13 @@ def object_to_result(
     with election_transaction(number, by=by, now=now, key=key, check_permission=not herself) as held:
         if held.is_replay:
             return
-        words, day = paragraphs(text, 1000), on or local_day(now)
-        need(words, _("请写哪里不对。"))
+        words, day = clean_long_text(text, 1000), on or to_local_date(now)
+        require(words, _("请写哪里不对。"))
         if person and herself:
-            need(may_object(held.row, person), _("这次选举不在您的社区。有线索，请向街道（乡镇）反映。"))
+            require(may_object(held.row, person), _("这次选举不在您的社区。有线索，请向街道（乡镇）反映。"))
             waiting = held.row.objections.filter(person=person, ruling=None)
-            need(not waiting.exists(), _("您有一件申诉正在处理，请等结果。"))
-        row, sealed = seal(words)
+            require(not waiting.exists(), _("您有一件申诉正在处理，请等结果。"))
+        row, sealed = store_sealed_text(words)
         held.apply_entry("result_objected", {"text": sealed, "on": day.isoformat()})
         held.row.objections.create(order=len(held.state.objections), person=person, text=row, on=day)
 
@@ -65,10 +65,13 @@ def answer_objection(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        objection, said = held.row.objections.filter(order=order).first(), line(reason, 200, _("请写为什么。"))
+        objection, said = (
+            held.row.objections.filter(order=order).first(),
+            clean_required_line(reason, 200, _("请写为什么。")),
+        )
         if objection is None:
             raise Http404
-        objection.ruling, sealed = seal(said)
+        objection.ruling, sealed = store_sealed_text(said)
         held.apply_entry(
             "result_ruled", {"order": order, "upheld": upheld, "reason": said, "text": sealed, "body": _find_body(held)}
         )
@@ -109,14 +112,14 @@ def _find_old_terms(held: ElectionTransaction, begun_on: date, new: list[int]) -
 
 def _undo_offices(held: ElectionTransaction, begun_on: date) -> None:
     """Reinstate the previous office holders until a new body takes office, except those no longer eligible."""
-    group, today = held.row.group, local_day(held.writer.now)
-    locked(Group, pk=group.pk)
+    group, today = held.row.group, to_local_date(held.writer.now)
+    lock_row(Group, pk=group.pk)
     later = Election.objects.filter(group=group, pk__gt=held.row.pk).exclude(phase=Election.Phase.CANCELLED)
-    need(not later.exists(), _("这个组织后来又办了选举，这一次的结果不能再撤销。"))
+    require(not later.exists(), _("这个组织后来又办了选举，这一次的结果不能再撤销。"))
     for office, before in _find_old_terms(held, begun_on, _end_new_offices(held, today)):
         try:
-            need_eligible(group, office.person, today)
-            need_independent(group, office.person, office.holder_name, today)
+            require_eligible_for_office(group, office.person, today)
+            require_supervisor_independence(group, office.person, office.holder_name, today)
         except Refusal:
             continue
         Office.objects.filter(pk=office.pk).update(ends_on=before if before >= today.isoformat() else None)
@@ -126,12 +129,12 @@ def _undo_offices(held: ElectionTransaction, begun_on: date) -> None:
         ended = group.memberships.filter(ends_on=begun_on - A_DAY, person__left_on=None).exclude(person__in=still_in)
         for member in ended.select_related("person"):
             with suppress(Refusal):
-                need_independent(group, member.person, member.person.name, today)
+                require_supervisor_independence(group, member.person, member.person.name, today)
                 group.memberships.filter(pk=member.pk).update(ends_on=None)
 
 
 def _set_aside(held: ElectionTransaction, verb: str, reason: str, news: str, **fact: int) -> None:
-    said, begun_on = line(reason, 200, _("请写为什么。")), held.state.begun_on
+    said, begun_on = clean_required_line(reason, 200, _("请写为什么。")), held.state.begun_on
     held.apply_entry(verb, {"reason": said, "body": _find_body(held), **fact})
     elected = {key for vote in held.state.votes if vote.result for keys in vote.result.seated.values() for key in keys}
     told = [one.person for key, one in held.candidates.items() if one.stands or key in elected]

@@ -23,9 +23,9 @@ from mulin.apps.election.rules import marks, paper_sums, voting
 from mulin.core.access import tokens
 from mulin.core.gate import Viewer
 from mulin.core.people.life_events import fill_vacancy
-from mulin.core.places.normal import name_key
-from mulin.core.records.locking import save_locked
-from mulin.core.refusals import Refusal, need
+from mulin.core.places.normal import build_name_key
+from mulin.core.records.locking import bulk_save_locked_rows
+from mulin.core.refusals import Refusal, require
 from mulin.engines import tally
 
 TYPISTS = (Seat.Role.FIRST, Seat.Role.SECOND)
@@ -35,22 +35,26 @@ CODE_LENGTH = 8
 
 def code_of(seat: Seat) -> str:
     """Return the access code printed for a seat at a counting table."""
-    return canon.code(tokens.mac("seat", str(seat.uuid)), CODE_LENGTH)
+    return canon.code(tokens.compute_mac("seat", str(seat.uuid)), CODE_LENGTH)
 
 
 def _sit(held: ElectionTransaction, table: Table, role: str, who: Who) -> None:
     person, name = named(who)
     held.require_no_conflict(who)
     if person:
-        need(not person.left_on, _("按登记，%(name)s 已经迁出或者去世。") % {"name": name})
+        require(not person.left_on, _("按登记，%(name)s 已经迁出或者去世。") % {"name": name})
     for other in Seat.objects.filter(table__election=held.row, table__vote=table.vote).select_related("table"):
-        same = other.person_id == person.pk if person and other.person_id else name_key(other.name) == name_key(name)
+        same = (
+            other.person_id == person.pk
+            if person and other.person_id
+            else build_name_key(other.name) == build_name_key(name)
+        )
         # Whoever was relieved has already worked on this table's ballots, so she may only come back to her own seat.
         if same and (not other.relieved or (other.table == table and other.role != role)):
             said = _("%(name)s 已经是第 %(table)s 桌的%(role)s，一个人只能坐一个位子。")
             raise Refusal(said % {"name": name, "table": other.table.order, "role": other.get_role_display()})
     seat = Seat(uuid=uuid.uuid4(), table=table, role=role, person=person, name=name)
-    seat.code_mac = tokens.mac("seat-code", canon.read_code(code_of(seat)))
+    seat.code_mac = tokens.compute_mac("seat-code", canon.read_code(code_of(seat)))
     seat.save()
 
 
@@ -75,7 +79,7 @@ def seat_table(
         table = held.row.tables.create(vote=vote.number, order=len(vote.tables) + 1)
         for role, who in zip(Seat.Role.values, (caller, first, second, scrutineer), strict=True):
             _sit(held, table, role, who)
-        need(declared, _("请问过每一位有没有近亲属当候选人。"))
+        require(declared, _("请问过每一位有没有近亲属当候选人。"))
         held.apply_entry("table_seated", {"table": table.order, **({"on_paper": True} if on_paper else {})})
 
 
@@ -91,7 +95,7 @@ def relieve(
         old = rows.filter(relieved=False).first()
         if old is None:
             raise Refusal(_("这个位子已经换过人了。"))
-        need(declared, _("请问过每一位有没有近亲属当候选人。"))
+        require(declared, _("请问过每一位有没有近亲属当候选人。"))
         rows.update(relieved=True)
         fill_vacancy(name_vacancy(old))
         _sit(held, old.table, old.role, who)
@@ -106,13 +110,13 @@ def _at_table(seat: Seat, roles: tuple[str, ...], now: datetime, key: str = "") 
     ) as held:
         if not Seat.objects.filter(pk=seat.pk, role__in=roles, relieved=False).exists():
             raise Http404
-        need(len(held.state.votes) == seat.table.vote, _("这次计票已经结束了。"))
+        require(len(held.state.votes) == seat.table.vote, _("这次计票已经结束了。"))
         yield held
 
 
 def _need_single_ballots(held: ElectionTransaction, seat: Seat) -> None:
     on_paper = held.state.votes[-1].on_paper
-    need(seat.table.order not in on_paper, _("这一桌在纸上计票，只录合计。"))
+    require(seat.table.order not in on_paper, _("这一桌在纸上计票，只录合计。"))
 
 
 def take_seat(*, seat: Seat, device: str) -> None:
@@ -168,16 +172,16 @@ def type_sheets(*, seat: Seat, readings: Mapping[int, tally.Reading], now: datet
             if getattr(sheet, seat.role) == text:
                 continue
             voting.need_open_table(held.state, seat.table.order)
-            need(number <= vote.papers.returned, _("一共只收回 %(all)s 张票，没有第 %(n)s 张。") % facts)
-            need(0 < number <= last + 1, _("第 %(next)s 张还没有录，不能先录第 %(n)s 张。") % facts)
-            need(not (sheet.first and sheet.second), _("第 %(n)s 张两个人都录过了。要改，请找监票人。") % facts)
+            require(number <= vote.papers.returned, _("一共只收回 %(all)s 张票，没有第 %(n)s 张。") % facts)
+            require(0 < number <= last + 1, _("第 %(next)s 张还没有录，不能先录第 %(n)s 张。") % facts)
+            require(not (sheet.first and sheet.second), _("第 %(n)s 张两个人都录过了。要改，请找监票人。") % facts)
             setattr(sheet, seat.role, text)
             if sheet.first and sheet.second:
                 differ = tally.differences(vote.ballot, marks.read(sheet.first), marks.read(sheet.second))
                 sheet.agreed = "" if differ else sheet.first
             typed.append(sheet)
             last = max(last, number)
-        save_locked([one for one in typed if one.number in there], [seat.role, "agreed"])
+        bulk_save_locked_rows([one for one in typed if one.number in there], [seat.role, "agreed"])
         Sheet.objects.bulk_create(one for one in typed if one.number not in there)
 
 
@@ -189,7 +193,7 @@ def decide(*, seat: Seat, number: int, reading: tally.Reading, now: datetime, ke
         _need_single_ballots(held, seat)
         text = _text(voting.current(held.state, "counting").ballot, reading)
         rows = seat.table.sheets.filter(number=number).exclude(first="").exclude(second="")
-        need(rows.update(agreed=text, decided=True), _("第 %(n)s 张要等两个人都录了才能定。") % {"n": number})
+        require(rows.update(agreed=text, decided=True), _("第 %(n)s 张要等两个人都录了才能定。") % {"n": number})
         held.apply_entry("ballot_decided", {"table": seat.table.order, "number": number, "struck": False})
 
 
@@ -240,10 +244,10 @@ def enter_sums(*, seat: Seat, sums: paper_sums.PaperSums, now: datetime) -> None
         if getattr(sheet, seat.role) == sums.text:
             return
         vote = voting.need_open_table(held.state, seat.table.order)
-        need(seat.table.order in vote.on_paper, _("这一桌逐张录入，不录合计。"))
+        require(seat.table.order in vote.on_paper, _("这一桌逐张录入，不录合计。"))
         left = vote.papers.returned - sum(one.papers for one in vote.tables.values() if one)
         said = _("收回的票里，别的桌没有计的只有 %(left)s 张，这里写了 %(papers)s 张。请核对。")
-        need(sums.papers <= left, said % {"left": left, "papers": sums.papers})
+        require(sums.papers <= left, said % {"left": left, "papers": sums.papers})
         paper_sums.add_up(vote.ballot, sums, held.build_write_in_resolver(vote), held.get_candidate_name)
         setattr(sheet, seat.role, sums.text)
         entries = [

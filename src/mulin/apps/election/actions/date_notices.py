@@ -11,14 +11,14 @@ from django.utils import translation
 
 from mulin.apps.election.actions.holding import ElectionTransaction
 from mulin.apps.election.models import Candidate, Election, Voter
-from mulin.core.meetings.personal_data import GONE
+from mulin.core.meetings.personal_data import ERASED_NAME
 from mulin.core.notifications import appointments, bare_names, direct
-from mulin.core.notifications.actions import Draft
-from mulin.core.notifications.appointments import Change, Notice, Subject
-from mulin.core.notifications.date_wording import Phrase, Slot, Style
+from mulin.core.notifications.actions import Addressee
+from mulin.core.notifications.appointments import AppointmentSubject, DateChange, DateChangeNotice
+from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot
 from mulin.core.people.models import Person
 
-STYLE = Style(
+STYLE = DateWordingStyle(
     "election",
     heading="{title}：",
     new=Phrase("定在{when}，{place}。", "定在{when}，{place}", "请您来投票"),
@@ -46,10 +46,10 @@ def list_concerned(row: Election) -> list[Person]:
     return [person for person in people if person]
 
 
-def list_unregistered(row: Election) -> list[tuple[str, Draft]]:
+def list_unregistered(row: Election) -> list[tuple[str, Addressee]]:
     """Return, with their app, the candidates and voters concerned who are known only by name."""
     lists = row.candidates.filter(withdrawn=False), _find_arranged(row)
-    lines = [line for rows in lists for line in rows.filter(person=None).exclude(name=GONE).values_list("uuid")]
+    lines = [line for rows in lists for line in rows.filter(person=None).exclude(name=ERASED_NAME).values_list("uuid")]
     return [(direct.APP, bare_names.address_line(line, row.place.path)) for (line,) in dict.fromkeys(lines)]
 
 
@@ -62,8 +62,10 @@ def find_names(lines: Collection[UUID]) -> Iterator[tuple[UUID, str]]:
 def announce_date(held: ElectionTransaction, before: Slot, after: Slot | None, why: str = "") -> None:
     """Tell those concerned."""
     with translation.override("zh-hans"):
-        subject = Subject(held.number, STYLE, str(held.row), reverse("election:election", args=[held.number]))
-    change = Change("vote", before, after, why)
-    notices = appointments.for_people(list_concerned(held.row), subject, change)
-    notices += [Notice(draft, subject, change, app) for app, draft in list_unregistered(held.row)]
-    appointments.announce(notices, now=held.writer.now, bystanders=[(subject, change)])
+        subject = AppointmentSubject(
+            held.number, STYLE, str(held.row), reverse("election:election", args=[held.number])
+        )
+    change = DateChange("vote", before, after, why)
+    notices = appointments.build_notices_for_people(list_concerned(held.row), subject, change)
+    notices += [DateChangeNotice(draft, subject, change, app) for app, draft in list_unregistered(held.row)]
+    appointments.announce_date_changes(notices, now=held.writer.now, bystanders=[(subject, change)])

@@ -20,15 +20,15 @@ from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings import audience
 from mulin.core.notifications import direct
-from mulin.core.notifications.actions import Details
-from mulin.core.notifications.short_forms import Short
+from mulin.core.notifications.actions import MessageDetails
+from mulin.core.notifications.short_forms import ShortMessage
 from mulin.core.people.models import Person
-from mulin.core.places.actions import clean_name
-from mulin.core.records.locking import locked_or_404
+from mulin.core.places.actions import clean_place_name
+from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Thread
 from mulin.core.records.transaction import FoldedTransaction, action_transaction
-from mulin.core.records.writing import Line, Writer
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.writing import EntryData, RegisterWriter
+from mulin.core.refusals import Refusal, require
 
 Who = Person | str  # a resident, or somebody known by name only
 
@@ -49,11 +49,11 @@ class ElectionTransaction(File, FoldedTransaction[State]):
         """Return the election's thread."""
         return self.row.thread
 
-    def check_entry(self, entry: Line) -> State:
+    def check_entry(self, entry: EntryData) -> State:
         """Apply the election's rules."""
         return fold.step(self.state, entry)
 
-    def project_entry(self, _entry: Line, before: State, /) -> None:
+    def project_entry(self, _entry: EntryData, before: State, /) -> None:
         """Update the election's row and thread, and tell the candidates if the entry voided a vote."""
         changed = {name: value for name, value in columns(self.state).items() if getattr(self.row, name) != value}
         for name, value in changed.items():
@@ -91,14 +91,16 @@ class ElectionTransaction(File, FoldedTransaction[State]):
     def notify_people(self, people: list[Person | None], text: str) -> None:
         """Send a notification about the election to these people, skipping those without a record."""
         with translation.override("zh-hans"):
-            said, short = f"{self.row}：{text}", Short(text, title=str(self.row))
-        recipients = [audience.Recipient(direct.to_person(one)) for one in people if one]
-        audience.tell(recipients, about=self.number, text=said, now=self.writer.now, details=Details(short=short))
+            said, short = f"{self.row}：{text}", ShortMessage(text, title=str(self.row))
+        recipients = [audience.Recipient(direct.build_person_addressee(one)) for one in people if one]
+        audience.notify_recipients(
+            recipients, about=self.number, text=said, now=self.writer.now, details=MessageDetails(short=short)
+        )
 
 
 def named(who: Who) -> tuple[Person | None, str]:
     """Return the person record, if there is one, and the name of a resident or of somebody known by name only."""
-    return (who, who.name) if isinstance(who, Person) else (None, clean_name(who, 60))
+    return (who, who.name) if isinstance(who, Person) else (None, clean_place_name(who, 60))
 
 
 @contextmanager
@@ -107,13 +109,13 @@ def election_transaction(
 ) -> Iterator[ElectionTransaction]:
     """Lock an election for somebody who runs it; without `check_permission` the caller checks who may act."""
 
-    def lock(writer: Writer) -> ElectionTransaction:
-        row = locked_or_404(Election, *JOINS, thread__number=number)
+    def lock(writer: RegisterWriter) -> ElectionTransaction:
+        row = lock_row_or_404(Election, *JOINS, thread__number=number)
         return ElectionTransaction(writer, fold.fold(writer.list_thread_entries(row.thread)), row)
 
     def authorize(held: ElectionTransaction) -> None:
         if by.ref != SYSTEM.ref:
-            gate.need(by, "run", held.row)
+            gate.require_permission(by, "run", held.row)
 
     with action_transaction(lock, authorize if check_permission else None, by=by, now=now, key=key) as held:
         yield held
@@ -121,4 +123,4 @@ def election_transaction(
 
 def need_live(held: ElectionTransaction) -> None:
     """Refuse if the election is over; for changes that write no entry and so bypass the rules."""
-    need(not held.state.over, fold.OVER)
+    require(not held.state.over, fold.OVER)

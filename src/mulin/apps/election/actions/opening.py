@@ -19,32 +19,32 @@ from mulin.apps.election.rules import preparing
 from mulin.apps.election.rules.usual import Rules
 from mulin.core.events import MeetingCalled
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.models import Group, Kind
-from mulin.core.groups.serving import serving
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.groups.serving import list_serving_members
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import rules as meeting_rules
-from mulin.core.meetings.actions.calling import line
+from mulin.core.meetings.actions.calling import clean_required_line
 from mulin.core.meetings.models import Capacity, Meeting
-from mulin.core.meetings.queries import OVER
-from mulin.core.meetings.queries.procedures import rules_on
+from mulin.core.meetings.queries import HELD_STATES
+from mulin.core.meetings.queries.procedures import get_rules_in_force
 from mulin.core.meetings.rooms import need_open
 from mulin.core.notifications import appointments, personal
-from mulin.core.places.permission import need_at
-from mulin.core.places.queries import community_of
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.queries import find_community_of_path
 from mulin.core.records import idempotency
-from mulin.core.records.attachments import BadFile, keep
-from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked
+from mulin.core.records.attachments import BadFile, create_attachment
+from mulin.core.records.days import to_local_date
+from mulin.core.records.locking import lock_row
 from mulin.core.records.models import Attachment
-from mulin.core.records.writing import writing
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import Refusal, require
 
 
 def _when(starts_at: datetime, room: str, place_path: str, now: datetime) -> dict[str, str]:
-    need(abs((starts_at - now).days) <= 366, _("选举日要在前后一年以内，请核对年份。"))
-    name = line(room, 80, _("请写在哪里选。"))
+    require(abs((starts_at - now).days) <= 366, _("选举日要在前后一年以内，请核对年份。"))
+    name = clean_required_line(room, 80, _("请写在哪里选。"))
     if starts_at > now:
-        need_open(name, place_path, local_day(starts_at))
+        need_open(name, place_path, to_local_date(starts_at))
     return {"starts_at": starts_at.isoformat(), "room": name}
 
 
@@ -52,24 +52,26 @@ def _convene(held: ElectionTransaction, now: datetime) -> None:
     """Call the representatives' meeting, listing them as at this election's last meeting, else from their group."""
     row, before = held.row, held.row.meeting
     how: dict[str, Any] = {"by": held.convenor, "now": now}
-    meeting = meetings.open_meeting(
+    meeting = meetings.create_meeting(
         title=row.thread.title, place=row.place, procedure="delegates", convenor=row.group, **how
     )
     how["number"] = meeting.thread.number
-    meetings.add_item(title="选举新一届居委会", about=held.number, purpose="hear", **how)
-    meetings.call(starts_at=row.starts_at, room=row.room, **how)
+    meetings.add_agenda_item(title="选举新一届居委会", about=held.number, purpose="hear", **how)
+    meetings.call_meeting(starts_at=row.starts_at, room=row.room, **how)
     if before:
         people = [(one.person, one.name) for one in before.roll.filter(capacity=Capacity.REPRESENTATIVE)]
     else:
-        people = [(one.person, one.name) for one in serving(Kind.DELEGATES, row.place.path, held.state.day)]
+        people = [
+            (one.person, one.name) for one in list_serving_members(GroupKind.DELEGATES, row.place.path, held.state.day)
+        ]
     seated = set(meeting.roll.exclude(person=None).values_list("person", flat=True))
     lines = [
-        meetings.Entitled(Capacity.REPRESENTATIVE, person, name=name, of_age=True)
+        meetings.NewRollLine(Capacity.REPRESENTATIVE, person, name=name, of_age=True)
         for person, name in people
         if not person or not (person.left_on or person.pk in seated)
     ]
     if lines:
-        meetings.enlist(lines=lines, **how)
+        meetings.add_to_roll(lines=lines, **how)
     row.meeting = meeting
     row.save(update_fields=["meeting"])
 
@@ -100,9 +102,9 @@ def open_election(
     key: str = "",
 ) -> Election:
     """Open the election of a group's head, deputies and members, with a meeting if representatives elect."""
-    need_at(by, VERB, group.place_path)
-    place = community_of(group.place_path)
-    rules: Rules = rules_on(code, local_day(starts_at), place.path if place else "")
+    require_permission_at(by, VERB, group.place_path)
+    place = find_community_of_path(group.place_path)
+    rules: Rules = get_rules_in_force(code, to_local_date(starts_at), place.path if place else "")
     if place is None or rules.body != group.kind or rules.held_in not in {"", place.kind} or group.ended_on:
         raise Refusal(_("%(group)s不能按“%(rules)s”来选。") % {"group": group.title, "rules": rules.name})
     fact: dict[str, Any] = {"rules": rules.facts(), "seats": {"head": 1, "deputy": deputies, "member": members}}
@@ -110,11 +112,11 @@ def open_election(
     if rules.recommends:
         fact["blank_lines"] = True
     state = preparing.opened(fact)
-    with writing(by=by, now=now) as writer:
-        if (earlier := idempotency.claim(key, now=now)) is not None:
+    with write_to_register(by=by, now=now) as writer:
+        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Election.objects.get(thread__number=earlier)
         # The group's lock keeps two requests from both passing the check for a running election.
-        locked(Group, pk=group.pk)
+        lock_row(Group, pk=group.pk)
         if other := Election.objects.filter(group=group).exclude(phase__in=ENDED).first():
             raise Refusal(_("%(title)s已经在办了：%(number)s。") % {"title": other, "number": other.thread.number})
         row = Election(place=place, group=group, **columns(state))
@@ -125,7 +127,7 @@ def open_election(
             place_code=place.code,
             place_path=place.path,
             state=row.phase,
-            year=local_day(now).year,
+            year=to_local_date(now).year,
             title=title,
             public=True,
         )
@@ -139,7 +141,7 @@ def open_election(
             _convene(held, now)
         if rules.party:
             _enrol_members(held)
-        idempotency.settle(key, held.number)
+        idempotency.store_form_token_result(key, held.number)
     return row
 
 
@@ -157,10 +159,10 @@ def move(*, number: str, starts_at: datetime, room: str, by: Viewer, now: dateti
         _move(held, _when(starts_at, room, held.row.place.path, now))
         if (meeting := held.row.meeting) is None:
             return
-        if meeting.state in (*OVER, Meeting.State.CANCELLED):
+        if meeting.state in (*HELD_STATES, Meeting.State.CANCELLED):
             _convene(held, now)
         else:
-            meetings.call(
+            meetings.call_meeting(
                 number=meeting.thread.number,
                 starts_at=starts_at,
                 room=room,
@@ -176,7 +178,7 @@ def on_meeting_called(event: MeetingCalled) -> None:
     if row is None or row.meeting is None:
         return
     with election_transaction(row.thread.number, by=SYSTEM, now=event.at) as held:
-        called = meeting_rules.fold(
+        called = meeting_rules.fold_meeting_entries(
             held.writer.list_thread_entries(row.meeting.thread)
         )  # its columns are not written yet
         if called and (held.state.starts_at, held.state.room) != (event.starts_at, called.room):
@@ -187,7 +189,7 @@ def refuse_candidate(meeting: Meeting, by: Viewer) -> None:
     """Keep a candidate's household from running the election's meeting, whose list and sign-in decide who votes."""
     for election in Election.objects.filter(meeting=meeting).values_list("pk", flat=True):
         stands = recused(by).filter(election=election).exists()
-        need(not stands, _("您或者同住的人是候选人，这次选举由街道办或者别的同事来办。"))
+        require(not stands, _("您或者同住的人是候选人，这次选举由街道办或者别的同事来办。"))
 
 
 def cancel(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -195,26 +197,28 @@ def cancel(*, number: str, reason: str, by: Viewer, now: datetime, key: str = ""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        held.apply_entry("election_cancelled", {"reason": line(reason, 200, _("请写为什么取消。"))})
-        personal.withdraw([number], now=now)  # nominations, proxies and the mobile box have ended with it
+        held.apply_entry("election_cancelled", {"reason": clean_required_line(reason, 200, _("请写为什么取消。"))})
+        personal.withdraw_pending_notes([number], now=now)  # nominations, proxies and the mobile box have ended with it
         if held.state.starts_at > now:
             announce_date(held, get_slot(held), None, held.state.cancelled)
         else:
-            appointments.drop([number], now=now)
+            appointments.cancel_pending_date_messages([number], now=now)
             held.notify_people(held.standing, f"取消了：{held.state.cancelled}")
         meeting = held.row.meeting
         if meeting and meeting.state == Meeting.State.NOTICED and meeting.agenda.count() == 1:
-            meetings.cancel(number=meeting.thread.number, reason=reason, by=held.convenor, now=now)
+            meetings.cancel_meeting(number=meeting.thread.number, reason=reason, by=held.convenor, now=now)
 
 
 def put_up(held: ElectionTransaction, kind: str, on: date, where: str, photo: bytes | None) -> None:
     """Write the entry for one posted notice of a locked election, storing its photo if given."""
-    said, sha256 = line(where, 200, _("请写贴在哪里。")), ""
+    said, sha256 = clean_required_line(where, 200, _("请写贴在哪里。")), ""
     if photo:
         # The photo of a notice that names people is kept off the public web.
         audience = Attachment.STAFF if kind in preparing.NAMING else Attachment.PUBLIC
         try:
-            sha256 = keep(held.row.thread, photo, role="notice", audience=audience, now=held.writer.now).sha256
+            sha256 = create_attachment(
+                held.row.thread, photo, role="notice", audience=audience, now=held.writer.now
+            ).sha256
         except BadFile as error:
             raise Refusal(str(error)) from error
     listed = {"listed": held.headcount[0]} if kind == "list" else {}

@@ -22,19 +22,19 @@ from mulin.apps.election.queries.file import UNKNOWN, candidate_digest, spelling
 from mulin.apps.election.queries.write_ins import find_bearer, suggest_joins
 from mulin.apps.election.rules import ballots, voting, wording
 from mulin.apps.election.rules.state import Pile, Vote
-from mulin.core.events import PledgeMade, PledgeTaken, publish
+from mulin.core.events import PledgeMade, PledgeTaken, publish_event
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.actions import appoint, end_office, join, leave
-from mulin.core.groups.eligibility import against_holder
+from mulin.core.groups.actions import add_group_member, appoint_to_office, end_group_membership, end_office
+from mulin.core.groups.eligibility import describe_ineligibility
 from mulin.core.groups.models import Office
 from mulin.core.meetings import actions as meetings
-from mulin.core.meetings.actions.calling import line
+from mulin.core.meetings.actions.calling import clean_required_line
 from mulin.core.meetings.models import Meeting
-from mulin.core.places.normal import name_key
-from mulin.core.records.attachments import keep
-from mulin.core.records.days import local_day
+from mulin.core.places.normal import build_name_key
+from mulin.core.records.attachments import create_attachment
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 A_DAY = timedelta(days=1)
 
@@ -45,9 +45,15 @@ def _write_in(held: ElectionTransaction, name: str, *, woman: bool, barred: bool
     If exactly one voter or resident has the name, the candidate is linked to that person, who is then
     notified, is checked for age and household like any candidate, and gets any office won.
     """
-    shared = any(name_key(one.name) == name_key(name) for one in held.candidates.values())
+    shared = any(build_name_key(one.name) == build_name_key(name) for one in held.candidates.values())
     person = None if shared else find_bearer(held, name)
-    why = "分不清是哪一位" if shared else "没有被选举权" if barred or against_holder(person, held.state.day) else ""
+    why = (
+        "分不清是哪一位"
+        if shared
+        else "没有被选举权"
+        if barred or describe_ineligibility(person, held.state.day)
+        else ""
+    )
     row = held.row.candidates.create(
         order=len(held.candidates) + 1,
         person=person,
@@ -65,9 +71,9 @@ def _join(held: ElectionTransaction, vote: Vote, joins: Sequence[tuple[str, str]
     """Check that each write-in spelling merges into one like-sounding name that is not itself merged away."""
     joined, key_of = dict(joins), held.build_write_in_resolver(vote)
     alike = {(one.name, one.target) for one in suggest_joins(held, count.sums(held, vote))}
-    need(alike.issuperset(joins), _("只有读音相近的另选名字才能并在一起。"))
+    require(alike.issuperset(joins), _("只有读音相近的另选名字才能并在一起。"))
     apart = len(joined) == len(joins) and not {*map(key_of, joined)} & {*joined.values()}
-    need(apart, _("一个写法只能算给一个人，算给别人的写法不能再接收别的票。"))
+    require(apart, _("一个写法只能算给一个人，算给别人的写法不能再接收别的票。"))
     return {spelling_digest(name): target for name, target in joined.items()}
 
 
@@ -76,7 +82,7 @@ def _keep_sheets(held: ElectionTransaction, vote: Vote, photos: Mapping[int, byt
     kept, alone = {}, {tables[0] for tables in voting.pooled(vote) if len(tables) == 1}
     for table in sorted(vote.on_paper & photos.keys()):
         audience = Attachment.PUBLIC if table in alone else Attachment.STAFF
-        kept[str(table)] = keep(
+        kept[str(table)] = create_attachment(
             held.row.thread, photos[table], role="sheet", audience=audience, now=held.writer.now
         ).sha256
     return kept
@@ -102,7 +108,7 @@ def announce(
         if held.is_replay:
             return
         vote = voting.current(held.state, "counting")
-        need(not voting.against_result(vote), voting.against_result(vote))
+        require(not voting.against_result(vote), voting.against_result(vote))
         vote = replace(vote, joined=_join(held, vote, joins) if joins else {})
         names = sorted(
             {held.get_candidate_name(one.name) for one in count.sums(held, vote).lines if one.name.startswith(UNKNOWN)}
@@ -147,7 +153,9 @@ def _end_old(held: ElectionTransaction, today: date, now: datetime) -> None:
             held.notify_people([office.person], f"新一届上任了，您上一届的{office.title}任期到 {last} 为止。")
     if held.state.rules.body == "committee":  # a branch keeps its members
         for one in group.memberships.filter(ends_on=None).select_related("person"):
-            leave(group=group, person=one.person, on=max(today - A_DAY, one.starts_on), by=SYSTEM, now=now)
+            end_group_membership(
+                group=group, person=one.person, on=max(today - A_DAY, one.starts_on), by=SYSTEM, now=now
+            )
 
 
 def _tell_meeting(held: ElectionTransaction, now: datetime) -> None:
@@ -157,7 +165,9 @@ def _tell_meeting(held: ElectionTransaction, now: datetime) -> None:
     with translation.override("zh-hans"):
         text = "当选：" + "；".join(f"{post}{names}" for post, names in plan.elected(held)) + "。"
     for item in meeting.agenda.filter(about=held.number, disposition=""):
-        meetings.dispose(number=meeting.thread.number, order=item.order, text=text, by=held.convenor, now=now)
+        meetings.record_item_result(
+            number=meeting.thread.number, order=item.order, text=text, by=held.convenor, now=now
+        )
 
 
 def begin_offices(
@@ -175,26 +185,30 @@ def begin_offices(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        today, group, rules = local_day(now), held.row.group, held.state.rules
+        today, group, rules = to_local_date(now), held.row.group, held.state.rules
         put_up(held, "result", today, where, photo)
         # The terms that end now are written down, so that they can go on if the result is set aside.
         fact: dict[str, Any] = {"ended": {str(one.uuid): str(one.ends_on or "") for one in _list_old(held, today)}}
         if rules.party:
-            fact["approved_by"] = line(approved_by, 80, _("党组织的选举结果要经上级党委批准，请写批准单位和文号。"))
+            fact["approved_by"] = clean_required_line(
+                approved_by, 80, _("党组织的选举结果要经上级党委批准，请写批准单位和文号。")
+            )
         held.apply_entry("offices_begun", {"vacant": vacant, **fact})
         against = list(against_offices(held, today))
-        need(not against, "".join(against))
+        require(not against, "".join(against))
         _tell_meeting(held, now)
         _end_old(held, today, now)
         term: dict[str, Any] = {"starts_on": today, "ends_on": term_ends(today, rules.term_years)}
-        names = Counter(name_key(held.candidates[one].name) for keys in held.state.seated.values() for one in keys)
+        names = Counter(
+            build_name_key(held.candidates[one].name) for keys in held.state.seated.values() for one in keys
+        )
         for post, keys in held.state.seated.items():
             title = wording.OFFICES[rules.body][post]
             for row in (held.candidates[one] for one in keys):
-                note = row.note if names[name_key(row.name)] > 1 else ""
+                note = row.note if names[build_name_key(row.name)] > 1 else ""
                 if rules.party and row.person and group.memberships.exists():  # the register has shown her a member
-                    join(group=group, person=row.person, by=SYSTEM, now=now)
-                row.office = office = appoint(
+                    add_group_member(group=group, person=row.person, by=SYSTEM, now=now)
+                row.office = office = appoint_to_office(
                     group=group,
                     title=title,
                     person=row.person,
@@ -209,7 +223,9 @@ def begin_offices(
                 for one in held.pledges.get(row.pk, []):
                     if one.due_on and not one.number:
                         holder, due = f"{title}{office.holder_name}", max(one.due_on, today)
-                        publish(PledgeMade(number, str(one.uuid), str(group.uuid), holder, one.text, due, by.ref, now))
+                        publish_event(
+                            PledgeMade(number, str(one.uuid), str(group.uuid), holder, one.text, due, by.ref, now)
+                        )
         held.notify_people(
             [one.person for one in held.candidates.values() if one.stands and not one.office], "这次您没有当选。"
         )

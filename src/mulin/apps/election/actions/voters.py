@@ -18,13 +18,13 @@ from mulin.apps.election.models import Election, Voter
 from mulin.apps.election.rules import preparing, wording
 from mulin.apps.election.rules.usual import ADULT
 from mulin.core.gate import Viewer
-from mulin.core.meetings.actions.calling import paragraphs
-from mulin.core.people.ages import has_reached
+from mulin.core.meetings.actions.calling import clean_long_text
+from mulin.core.people.ages import has_reached_age
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
-from mulin.core.records.days import local_day
-from mulin.core.records.sealed import seal
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.sealed import store_sealed_text
+from mulin.core.refusals import Refusal, require
 
 _CITY = (Voter.Ground.HUKOU, Voter.Ground.RESIDENT, Voter.Ground.WORKER)
 GROUNDS = {
@@ -46,7 +46,7 @@ def against_age(person: Person, day: date, *, of_age: bool) -> str:
     facts = {"name": person.name, "age": ADULT}
     if person.left_on is not None and person.left_on <= day:
         return _("按登记，%(name)s 已经迁出或者去世。") % facts
-    if has_reached(person, ADULT, day) is False:
+    if has_reached_age(person, ADULT, day) is False:
         return _("%(name)s 还不满 %(age)s 周岁，不能算一票。") % facts
     if not of_age and not person.birth_year:
         return _("没有登记%(name)s的出生年份：请问清选举日满不满 18 周岁，再勾上那一项。") % facts
@@ -89,7 +89,7 @@ def enrol(
         if held.is_replay:
             return []
         code, voters = held.state.rules.code, held.row.voters
-        need(ground in GROUNDS[code], _("请选凭什么参加这里的选举。"))
+        require(ground in GROUNDS[code], _("请选凭什么参加这里的选举。"))
         taken = find_registered(held, [one for one in people if isinstance(one, Person)])
         doors: dict[int | None, str] = {}
         if code == "households":
@@ -109,7 +109,7 @@ def enrol(
             rows.append(Voter(election=held.row, person=person, name=name, ground=ground))
             if person and code == "households" and person.place.kind == Kind.DOOR:
                 doors[person.place_id] = name
-        need(rows, "".join(left_out[:5]) or _("请选要登记的人。"))
+        require(rows, "".join(left_out[:5]) or _("请选要登记的人。"))
         _changed(held, len(rows))
         Voter.objects.bulk_create(rows)
     return left_out
@@ -150,17 +150,17 @@ def give_proxy(*, number: str, voter: UUID, holder: UUID, on: date, by: Viewer, 
             wording.cited(rules, "proxies"),
             {"giver": giver.name, "name": taker.name, "n": taker.held.count()},
         )
-        need(rules.proxies, rule)
-        need(giver != taker, _("不能委托自己。"))
-        need(giver.holder_id is None, _("%(giver)s 已经委托过了；要换人，请先撤回。") % facts)
-        need(not giver.held.exists(), _("%(giver)s 接受了别人的委托，不能再委托出去。") % facts)
-        need(taker.holder_id is None, _("%(name)s 自己也外出，不能接受委托。") % facts)
+        require(rules.proxies, rule)
+        require(giver != taker, _("不能委托自己。"))
+        require(giver.holder_id is None, _("%(giver)s 已经委托过了；要换人，请先撤回。") % facts)
+        require(not giver.held.exists(), _("%(giver)s 接受了别人的委托，不能再委托出去。") % facts)
+        require(taker.holder_id is None, _("%(name)s 自己也外出，不能接受委托。") % facts)
         standing = [one for one in held.candidates.values() if one.stands]
         stands = any(
             one.person == taker.person if one.person and taker.person else one.name == taker.name for one in standing
         )
-        need(not stands, _("%(name)s 是候选人，不能接受委托。") % facts + rule)
-        need(taker.held.count() < rules.proxies, _("%(name)s 已经接受了 %(n)s 位的委托。") % facts + rule)
+        require(not stands, _("%(name)s 是候选人，不能接受委托。") % facts + rule)
+        require(taker.held.count() < rules.proxies, _("%(name)s 已经接受了 %(n)s 位的委托。") % facts + rule)
         held.apply_entry("proxy_changed", {"by": 1, "on": on.isoformat()})
         giver.holder, giver.box = taker, None
         giver.save(update_fields=["holder", "box"])
@@ -173,7 +173,7 @@ def take_back_proxy(*, number: str, voter: UUID, by: Viewer, now: datetime, key:
     with election_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
             row = _voter(held, voter)
-            need(row.holder_id, _("这一位没有委托别人。"))
+            require(row.holder_id, _("这一位没有委托别人。"))
             held.apply_entry("proxy_changed", {"by": -1})
             taker = row.holder.person if row.holder else None
             held.notify_people([row.person, taker], f"{row.name}的委托撤回了，由本人投票。")
@@ -188,8 +188,8 @@ def bring_box(*, number: str, voter: UUID, box: int | None, by: Viewer, now: dat
         row = _voter(held, voter)
         need_live(held)
         preparing.need_open_register(held.state, now)
-        need(box is None or held.state.boxes.get(box), _("请选一个流动票箱。"))
-        need(box is None or row.holder_id is None, _("这一位已经委托别人投票了。"))
+        require(box is None or held.state.boxes.get(box), _("请选一个流动票箱。"))
+        require(box is None or row.holder_id is None, _("这一位已经委托别人投票了。"))
         held.row.voters.filter(pk=row.pk).update(box=held.boxes[box] if box else None)
         if row.box_id != (held.boxes[box].pk if box else None):
             held.notify_people([row.person], BROUGHT if box else NOT_BROUGHT)
@@ -203,12 +203,12 @@ def object_to_list(
     with election_transaction(number, by=by, now=now, key=key, check_permission=not herself) as held:
         if held.is_replay:
             return
-        words, day = paragraphs(text, 1000), on or local_day(now)
-        need(words, _("请写哪里不对。"))
+        words, day = clean_long_text(text, 1000), on or to_local_date(now)
+        require(words, _("请写哪里不对。"))
         if herself:
             waiting = held.row.objections.filter(person=person, ruling=None, order__in=held.state.list_objections)
-            need(not waiting.exists(), _("您有一件申诉正在处理，请等结果。"))
-        row, sealed = seal(words)
+            require(not waiting.exists(), _("您有一件申诉正在处理，请等结果。"))
+        row, sealed = store_sealed_text(words)
         held.apply_entry("list_objected", {"text": sealed, "on": day.isoformat()})
         held.row.objections.create(order=len(held.state.objections), person=person, text=row, on=day)
 
@@ -218,11 +218,11 @@ def rule_on(*, number: str, order: int, upheld: bool, text: str, by: Viewer, now
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        objection, words = held.row.objections.filter(order=order).first(), paragraphs(text, 1000)
+        objection, words = held.row.objections.filter(order=order).first(), clean_long_text(text, 1000)
         if objection is None:
             raise Http404
-        need(words, _("请写内容。"))
-        objection.ruling, sealed = seal(words)
+        require(words, _("请写内容。"))
+        objection.ruling, sealed = store_sealed_text(words)
         held.apply_entry("list_ruled", {"order": order, "upheld": upheld, "text": sealed})
         objection.save(update_fields=["ruling"])
         held.notify_people(

@@ -17,7 +17,7 @@ from mulin.apps.election.queries.eligibility import against_offices
 from mulin.apps.election.queries.file import read
 from mulin.apps.election.rules import ballots, wording
 from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,
@@ -25,7 +25,7 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
     SearchFilter,
     serve_list,
@@ -51,7 +51,7 @@ def _state_cell(one: plan.Standing) -> Cell:
     return Cell(word, note=one.withdrawn or one.won, style=style)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def candidates(request: Request, number: str) -> HttpResponse:
     """List an election's candidates, with the actions to nominate and confirm them."""
     file = read(number, request.viewer, "run")
@@ -99,7 +99,7 @@ def candidates(request: Request, number: str) -> HttpResponse:
             Column(gettext_lazy("提名方式"), "proposed", sort="proposed"),
             Column(gettext_lazy("审查人"), lambda one: one.row.checker if one.checked else ""),
         ],
-        views=[ListView(_("全部")), ListView(_("待审查"), "?state=unchecked&state=lapsed")],
+        views=[ListTab(_("全部")), ListTab(_("待审查"), "?state=unchecked&state=lapsed")],
         filters=[
             SearchFilter(_("姓名"), ["row__name"]),
             ChoiceFilter(
@@ -125,7 +125,7 @@ def candidates(request: Request, number: str) -> HttpResponse:
     return serve_list(request, listing, "election/section_list.html", context)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def candidate(request: Request, number: str, order: int) -> HttpResponse:
     """Show one candidate's staff page, with the eligibility check, pledges and withdrawal."""
     file = read(number, request.viewer, "run")

@@ -16,7 +16,7 @@ from mulin.apps.election.policies import VERB
 from mulin.apps.election.queries import count, register
 from mulin.apps.election.queries.file import File, read
 from mulin.apps.election.rules import reasons
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 
 
 def _describe_boxes(file: File) -> dict[str, Any]:
@@ -43,7 +43,7 @@ def _describe_boxes(file: File) -> dict[str, Any]:
     return context
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def day(request: Request, number: str) -> HttpResponse:
     """Show the election day page, with ballots, boxes, seals and ballot figures."""
     file = read(number, request.viewer, "run")
@@ -61,7 +61,7 @@ def _describe_tables(file: File, seats: list[Seat]) -> dict[str, Any]:
     return {"vote": vote, "tables": shown}
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def tables(request: Request, number: str) -> HttpResponse:
     """Show the counting tables with their members, access codes and progress."""
     file = read(number, request.viewer, "run")

@@ -8,7 +8,7 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.apps.election.queries.file import File
 from mulin.apps.election.rules.preparing import NOTICES
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 from mulin.core.workbench import TimelineItem
 from mulin.core.workbench.register_history import build_register_timeline
 
@@ -42,7 +42,7 @@ TITLES = {
 }
 
 
-def _describe(file: File, line: Line) -> str:
+def _describe(file: File, line: EntryData) -> str:
     facts = line.payload
     if line.verb == "notice_hung":
         parts = [str(NOTICES[facts["kind"]]), facts["where"]]
@@ -56,7 +56,7 @@ def _describe(file: File, line: Line) -> str:
 def list_history(file: File, candidate: int | None = None) -> list[TimelineItem]:
     """Return the timeline of an election or of one candidate, leaving out rulings on single ballots."""
 
-    def keep(line: Line) -> bool:
+    def keep(line: EntryData) -> bool:
         if candidate is None:
             return line.verb != "ballot_decided"
         return line.verb.startswith("candidate_") and line.payload["key"] == str(candidate)

@@ -22,12 +22,13 @@ from mulin.apps.election.policies import ENDED, VERB, run_by
 from mulin.apps.election.queries import count, plan
 from mulin.apps.election.queries.file import elections, read
 from mulin.core.exports import NOBODY
-from mulin.core.groups.models import Group, Kind
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import communities_for
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import list_permitted_communities
 from mulin.core.records import calendar
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Cell,
     ChoiceFilter,
     Column,
@@ -35,9 +36,8 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
-    Subject,
     build_due_cell,
     serve_action,
     serve_list,
@@ -59,7 +59,7 @@ def _election_cell(row: Election, hers: set[int]) -> Cell:
 def _list_terms(request: Request, hers: set[int], **common: Any) -> Listing:
     by, today = request.viewer, timezone.localdate()
     held = Q(offices__starts_on__lte=today, offices__ends_on__gte=today)
-    groups = Group.objects.filter(by.build_scope_filter(VERB), kind=Kind.COMMITTEE, ended_on=None)
+    groups = Group.objects.filter(by.build_scope_filter(VERB), kind=GroupKind.COMMITTEE, ended_on=None)
     latest = {row.group_id: row for row in elections(by).filter(by.build_scope_filter(VERB, "place__path")).reverse()}
 
     def latest_cell(group: Group) -> Cell:
@@ -79,7 +79,7 @@ def _list_terms(request: Request, hers: set[int], **common: Any) -> Listing:
     )
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def desk(request: Request) -> HttpResponse:
     """List the elections in the viewer's places or, with `?view=terms`, each committee's end of term."""
     by = request.viewer
@@ -88,10 +88,10 @@ def desk(request: Request) -> HttpResponse:
     common: dict[str, Any] = {
         "title": _("换届选举"),
         "views": [
-            ListView(_("全部")),
-            ListView(_("进行中"), f"?{running}"),
-            ListView(_("已结束"), "?phase=done"),
-            ListView(_("各居（村）委会任期"), "?view=terms"),
+            ListTab(_("全部")),
+            ListTab(_("进行中"), f"?{running}"),
+            ListTab(_("已结束"), "?phase=done"),
+            ListTab(_("各居（村）委会任期"), "?view=terms"),
         ],
         "export": Export(NOBODY),
         "links": [Link(_("选举规则"), reverse("election:elections") + "#kinds", "scale")],
@@ -99,7 +99,7 @@ def desk(request: Request) -> HttpResponse:
     }
     if request.GET.get("view") == "terms":
         return serve_list(request, _list_terms(request, hers, **common))
-    places = [(one.code, one.title) for one in communities_for(by, VERB)]
+    places = [(one.code, one.title) for one in list_permitted_communities(by, VERB)]
     listing = Listing(
         rows=elections(by).filter(by.build_scope_filter(VERB, "place__path")),
         columns=[
@@ -122,11 +122,13 @@ def desk(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def new(request: Request) -> HttpResponse:
     """Show and process the form that opens an election."""
     by = request.viewer
-    groups = Group.objects.filter(by.build_scope_filter(VERB), kind__in=(Kind.COMMITTEE, Kind.BRANCH), ended_on=None)
+    groups = Group.objects.filter(
+        by.build_scope_filter(VERB), kind__in=(GroupKind.COMMITTEE, GroupKind.BRANCH), ended_on=None
+    )
 
     def open_election(form: ElectionForm) -> str:
         made = opening.open_election(by=by, now=timezone.now(), **form.cleaned_data)
@@ -138,10 +140,10 @@ def new(request: Request) -> HttpResponse:
         partial(ElectionForm, groups=groups.order_by("place_path", "pk")),
         note=_("选举日和规则立即公开，其他日期从选举日倒推。由居民代表选举的，同时建好代表会议。"),
     )
-    return serve_action(request, Subject(title=_("换届选举"), url=reverse("election:desk")), action)
+    return serve_action(request, ActionSubject(title=_("换届选举"), url=reverse("election:desk")), action)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def keep(request: Request, number: str) -> HttpResponse:
     """Show an election's staff page, with its results, calendar and history."""
     file = read(number, request.viewer, "run")
@@ -159,7 +161,7 @@ def keep(request: Request, number: str) -> HttpResponse:
     return serve_election(ElectionDesk(request, file), "keep", "election/keep.html", build_context)
 
 
-@page(verb=calendar.VERB)
+@declare_page_access(verb=calendar.VERB)
 def change_rules(_request: Request, code: str) -> HttpResponse:
     """Redirect the former URL of the election rules form to the procedures page."""
     return redirect("meetings:change_procedure", code, permanent=True)

@@ -22,22 +22,22 @@ from mulin.apps.election.queries import register
 from mulin.apps.election.queries.file import File, read
 from mulin.apps.election.rules import ballots
 from mulin.core import gate
-from mulin.core.exports import Disclosure, uuids_in
-from mulin.core.pages import Request, page
+from mulin.core.exports import Disclosure, iter_column_uuids
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.calling import build_call_cell
-from mulin.core.places.normal import tidy
+from mulin.core.places.normal import collapse_whitespace
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Cell,
     ChoiceFilter,
     Column,
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
     SearchFilter,
-    Subject,
     serve_action,
     serve_list,
     serve_record,
@@ -112,11 +112,11 @@ def _list_voters(desk: ElectionDesk, **common: Any) -> Listing:
         return Cell(row.name, f"{base}{row.uuid}/", tags=gone)
 
     def name_voters(found: QuerySet[Voter]) -> Disclosure:
-        people = uuids_in(found, "person__uuid", "holder__person__uuid")
+        people = iter_column_uuids(found, "person__uuid", "holder__person__uuid")
         return Disclosure(people, "address", gettext_noop("导出选民名单"))
 
     filters: list[SearchFilter | ChoiceFilter] = [
-        SearchFilter(_("姓名"), apply=lambda found, words: found.filter(name__contains=tidy(words))),
+        SearchFilter(_("姓名"), apply=lambda found, words: found.filter(name__contains=collapse_whitespace(words))),
         ChoiceFilter("ground", _("登记依据"), [(one, one.label) for one in voters.GROUNDS[file.state.rules.code]]),
         ChoiceFilter("way", _("投票方式"), [(name, way[0]) for name, way in WAYS.items()], apply=_filter_ways),
         ChoiceFilter(
@@ -168,7 +168,7 @@ def _list_objections(desk: ElectionDesk, **common: Any) -> Listing:
     )
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def voters_list(request: Request, number: str) -> HttpResponse:
     """List the voters or, with `?view=objections`, objections to the list; representatives are listed elsewhere."""
     file = read(number, request.viewer, "run")
@@ -185,16 +185,16 @@ def voters_list(request: Request, number: str) -> HttpResponse:
     papers = [desk.build_printout_link(_("选民名单"), "list")]
     papers += [desk.build_printout_link(_("委托投票名单"), "proxies")] if state.proxies else []
     papers += [desk.build_printout_link(_("申诉处理结果"), "rulings")] if state.list_objections else []
-    views = [ListView(_("全部"), count=file.headcount[0])]
+    views = [ListTab(_("全部"), count=file.headcount[0])]
     if not state.rules.by_meeting:
-        views += [ListView(WAYS[name][0], f"?way={name}") for name in ("proxy", "mobile")]
+        views += [ListTab(WAYS[name][0], f"?way={name}") for name in ("proxy", "mobile")]
     build = _list_objections if request.GET.get("view") == "objections" else _list_voters
     listing = build(
         desk,
         title=gettext_lazy("选民名单"),
         subtitle=_("名单上有 %(n)s 位") % {"n": file.headcount[0]},
         parent=desk.parent,
-        views=[*views, ListView(_("申诉"), "?view=objections", len(state.list_objections))],
+        views=[*views, ListTab(_("申诉"), "?view=objections", len(state.list_objections))],
         actions=actions,
         primary=primary,
         links=links,
@@ -219,7 +219,7 @@ class Part:
     unregistered: int
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def many(request: Request, number: str) -> HttpResponse:
     """List the buildings and hamlets or, with `?place=`, register the residents of one as voters."""
     file = read(number, request.viewer, "run")
@@ -237,7 +237,7 @@ def many(request: Request, number: str) -> HttpResponse:
             intro="election/many_intro.html",
         )
         context = desk.build_context("register") | {"most": register.MOST_AT_ONCE}
-        subject = Subject(
+        subject = ActionSubject(
             title=_("按楼栋批量登记"),
             url=desk.url("many"),
             number=title,
@@ -262,11 +262,13 @@ def many(request: Request, number: str) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
     """Show one voter's staff page, with the actions for proxy, mobile box and removal."""
     file = read(number, request.viewer, "run")
-    row = gate.get(file.row.voters.select_related("person__place", "holder", "box"), request.viewer, "run", uuid=uuid)
+    row = gate.get_visible_or_404(
+        file.row.voters.select_related("person__place", "holder", "box"), request.viewer, "run", uuid=uuid
+    )
     desk, state, live = ElectionDesk(request, file), file.state, _list_is_open(file)
     actions = {
         "proxy": desk.build_action(

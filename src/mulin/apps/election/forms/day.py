@@ -16,15 +16,15 @@ from mulin.apps.election.queries import register
 from mulin.apps.election.queries.file import File
 from mulin.apps.election.rules import marks, wording
 from mulin.apps.election.rules.state import Vote
-from mulin.core.fields import MomentField, WholeField
+from mulin.core.fields import MomentField, WholeNumberField
 from mulin.engines import tally
 
 MOST_PAPERS = 30_000
 SPARE = 20  # one more ballot is printed for so many voters, and two in any case
 
 
-def _papers(label: Any, **more: Any) -> WholeField:
-    return WholeField(label=label, min_value=0, max_value=MOST_PAPERS, **more)
+def _papers(label: Any, **more: Any) -> WholeNumberField:
+    return WholeNumberField(label=label, min_value=0, max_value=MOST_PAPERS, **more)
 
 
 def _box() -> forms.Field:
@@ -175,7 +175,7 @@ class CodeForm(forms.Form):
 class NumberForm(forms.Form):
     """A form with the number pencilled on a ballot."""
 
-    number = WholeField(label=_("第几张"), min_value=1, max_value=MOST_PAPERS, widget=forms.HiddenInput)
+    number = WholeNumberField(label=_("第几张"), min_value=1, max_value=MOST_PAPERS, widget=forms.HiddenInput)
 
 
 class SheetForm(NumberForm):

@@ -14,9 +14,9 @@ from mulin.apps.election.queries import count, plan
 from mulin.apps.election.queries.file import UNKNOWN
 from mulin.apps.election.queries.write_ins import suggest_joins
 from mulin.apps.election.rules.usual import TITLES
-from mulin.core.fields import DayField, MomentField, TokenForm, WholeField
+from mulin.core.fields import DayField, MomentField, TokenForm, WholeNumberField
 from mulin.core.groups.models import Group
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 
 
 def _room() -> forms.Field:
@@ -36,8 +36,10 @@ class ElectionForm(TokenForm):
     code = forms.ChoiceField(label=_("选举方式"), choices=list(TITLES.items()), widget=forms.RadioSelect)
     starts_at = MomentField(label=_("投票时间"), planned=True, help_text=_("名单要提前 20 天公布，请留够日子"))
     room = _room()
-    deputies = WholeField(label=_("副主任（副书记）名额"), min_value=0, max_value=3, initial=1)
-    members = WholeField(label=_("委员名额"), min_value=1, max_value=8, initial=3, help_text=_("另有主任（书记）1 名"))
+    deputies = WholeNumberField(label=_("副主任（副书记）名额"), min_value=0, max_value=3, initial=1)
+    members = WholeNumberField(
+        label=_("委员名额"), min_value=1, max_value=8, initial=3, help_text=_("另有主任（书记）1 名")
+    )
 
     def __init__(self, *args: Any, groups: QuerySet[Group], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -72,7 +74,7 @@ class NoticeForm(StepForm):
         kinds = [one for one in plan.dates(state) if one.notice and (one.notice != "result" or state.votes)]
         said = _("%(title)s（最迟 %(day)s）")
         self.set_choices(
-            "kind", [(one.notice, said % {"title": one.title, "day": short_day(one.day)}) for one in kinds]
+            "kind", [(one.notice, said % {"title": one.title, "day": format_short_date(one.day)}) for one in kinds]
         )
         waiting = [one for one in kinds if (one.stale or not one.hung) and one.notice != self.about]
         self.set_choices("also", [(one.notice, one.title) for one in waiting])

@@ -15,16 +15,16 @@ from mulin.apps.election.queries.file import File
 from mulin.apps.election.rules import wording
 from mulin.apps.election.rules.paper_sums import PaperSums
 from mulin.apps.election.rules.state import Vote
-from mulin.core.fields import WholeField
-from mulin.core.places.normal import joined_name, name_key
-from mulin.core.typed import plain
+from mulin.core.fields import WholeNumberField
+from mulin.core.places.normal import build_name_key, clean_typed_name
+from mulin.core.typed import normalize_input
 
 _BETWEEN = re.compile(r"[、，,;；。\n]+")
 _NAME_AND_VOTES = re.compile(r"([^0-9:]{1,60})[: ]*([0-9]{1,5}) *[票张]?")
 
 
-def _figure(label: Any, *, required: bool = False, least: int = 0) -> WholeField:
-    return WholeField(label=label, min_value=least, max_value=MOST_PAPERS, required=required)
+def _figure(label: Any, *, required: bool = False, least: int = 0) -> WholeNumberField:
+    return WholeNumberField(label=label, min_value=least, max_value=MOST_PAPERS, required=required)
 
 
 class WriteInsField(forms.CharField):
@@ -33,13 +33,13 @@ class WriteInsField(forms.CharField):
     def clean(self, value: Any) -> dict[str, int]:
         """Parse the typed text into votes by name."""
         found: dict[str, int] = {}
-        for part in filter(None, (plain(one).strip() for one in _BETWEEN.split(super().clean(value)))):
+        for part in filter(None, (normalize_input(one).strip() for one in _BETWEEN.split(super().clean(value)))):
             match = _NAME_AND_VOTES.fullmatch(part)
-            name = joined_name(match[1]) if match else ""
-            if not (match and name_key(name) and int(match[2])):
+            name = clean_typed_name(match[1]) if match else ""
+            if not (match and build_name_key(name) and int(match[2])):
                 said = gettext("“%(typed)s”看不明白。请写名字和票数，比如：张三 12、李四 3。")
                 raise forms.ValidationError(said % {"typed": part})
-            if name_key(name) in map(name_key, found):
+            if build_name_key(name) in map(build_name_key, found):
                 raise forms.ValidationError(gettext("%(name)s 写了两次，请写一个合计。") % {"name": name})
             found[name] = int(match[2])
         return found

@@ -15,8 +15,8 @@ from mulin.apps.election.actions.voters import GROUNDS
 from mulin.apps.election.forms.step import WHO, StepForm, text, yes_or_no
 from mulin.apps.election.queries import plan, register
 from mulin.apps.election.rules import preparing, wording
-from mulin.core.fields import DayField, WholeField
-from mulin.core.language import short_day
+from mulin.core.fields import DayField, WholeNumberField
+from mulin.core.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 
@@ -89,7 +89,7 @@ class ProxyForm(OfVoterForm):
         """Show the deadline for proxies as help text."""
         state = self.file.state
         last = state.day - timedelta(days=state.rules.proxy_days)
-        self.fields["on"].help_text = gettext("最迟 %(day)s") % {"day": short_day(last)}
+        self.fields["on"].help_text = gettext("最迟 %(day)s") % {"day": format_short_date(last)}
 
     def arguments(self) -> dict[str, Any]:
         """Return the action's arguments, refusing a proxy holder who is not on the voter register."""
@@ -132,7 +132,7 @@ class ObjectionForm(OwnObjectionForm):
     def prepare(self) -> None:
         """Show the deadline for objections as help text."""
         if last := self.file.state.objections_until:
-            self.fields["on"].help_text = gettext("最迟 %(day)s") % {"day": short_day(last)}
+            self.fields["on"].help_text = gettext("最迟 %(day)s") % {"day": format_short_date(last)}
 
     def arguments(self) -> dict[str, Any]:
         """Return the action's arguments, putting an unregistered objector's name into the private text."""
@@ -179,7 +179,7 @@ class NominationForm(_CandidateForm):
     who = forms.CharField(label=_("姓名"), max_length=120, help_text=WHO)
     posts = forms.MultipleChoiceField(label=_("参选职务"), widget=forms.CheckboxSelectMultiple)
     proposer = forms.ChoiceField(label=_("提名方式"), widget=forms.RadioSelect)
-    proposers = WholeField(label=_("联名人数"), min_value=0, max_value=30_000, required=False)
+    proposers = WholeNumberField(label=_("联名人数"), min_value=0, max_value=30_000, required=False)
     checker = forms.CharField(label=_("审查人"), max_length=80, required=False, help_text=_("还没有审查就空着"))
     of_age = _of_age()
     field_order = ["who", "posts", "woman", "proposer", "proposers", "checker"]
@@ -199,7 +199,7 @@ class NominationsForm(StepForm):
 
     hint = WHO
     proposer = forms.ChoiceField(label=_("提名方式"), widget=forms.RadioSelect)
-    proposers = WholeField(label=_("联名人数"), min_value=0, max_value=30_000, required=False)
+    proposers = WholeNumberField(label=_("联名人数"), min_value=0, max_value=30_000, required=False)
     checker = forms.CharField(label=_("审查人"), max_length=80, required=False, help_text=_("还没有审查就空着"))
     of_age = _of_age()
 

@@ -12,7 +12,7 @@ from mulin.apps.election.queries.file import File
 from mulin.core.access import person_lookup
 from mulin.core.fields import TokenForm
 from mulin.core.gate import Viewer
-from mulin.core.meetings.queries.identity import unregistered
+from mulin.core.meetings.queries.identity import parse_unregistered_name
 
 WHO = _("姓名、门牌或卡号；没有居民登记的，在名字后面写“不在册”")
 
@@ -54,9 +54,9 @@ class StepForm(TokenForm):
     def resolve_person(self, name: str) -> Who:
         """Return the person or unregistered name in a field; if the match is uncertain, the form asks."""
         typed: str = self.cleaned_data[name]
-        if (stranger := unregistered(typed)) is not None:
+        if (stranger := parse_unregistered_name(typed)) is not None:
             return stranger
-        return person_lookup.named(self, name, self.viewer)
+        return person_lookup.resolve_person_field(self, name, self.viewer)
 
     def arguments(self) -> dict[str, Any]:
         """Return the cleaned data as the action's keyword arguments, with people resolved and the photo read."""

@@ -12,14 +12,14 @@ from django.utils import dateformat, timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.queries.file import File
-from mulin.core.language import in_english
-from mulin.core.places.queries import duty_phone, street
+from mulin.core.language import is_english_active
+from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.engines.typeset import Block, Column, ListSheet, Poster, Record
 
 
 def long_day(day: date) -> str:
     """Format a date in full, as in 2026年12月25日."""
-    return dateformat.format(day, "j F Y" if in_english() else "Y年n月j日")
+    return dateformat.format(day, "j F Y" if is_english_active() else "Y年n月j日")
 
 
 @dataclass
@@ -38,9 +38,9 @@ class Frame:
         place = self.file.row.place
         return {
             "community": place.title,
-            "phone": duty_phone(place, street()),
+            "phone": choose_duty_phone(place, find_subdistrict()),
             "day": self.day,
-            "english": in_english(),
+            "english": is_english_active(),
         }
 
     @property

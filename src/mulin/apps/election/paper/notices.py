@@ -17,10 +17,10 @@ from mulin.apps.election.queries.file import File
 from mulin.apps.election.rules import reasons, wording
 from mulin.apps.election.rules.preparing import NOTICES
 from mulin.apps.election.rules.usual import Rules
-from mulin.core.language import in_english
+from mulin.core.language import is_english_active
 from mulin.core.meetings.models import Capacity
 from mulin.core.places.models import Kind
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 from mulin.engines.typeset import (
     Block,
     Column,
@@ -114,7 +114,7 @@ def how_to_mark() -> str:
 def _votes(report: count.Report) -> Table:
     """Build a result's table with a row per name and, if several tables counted, each one's votes in favour."""
     several = len(report.vote.piles) > 1
-    post_wide, name_wide, sum_wide, said_wide = (7, 8, 5, 12) if in_english() else (4, 10, 3, 10)
+    post_wide, name_wide, sum_wide, said_wide = (7, 8, 5, 12) if is_english_active() else (4, 10, 3, 10)
     columns = [
         Column(_("职务"), post_wide),
         Column(_("姓名"), name_wide),
@@ -138,7 +138,7 @@ def _votes(report: count.Report) -> Table:
 
 
 def _paragraph(sentences: list[str]) -> Paragraph:
-    return Paragraph((" " if in_english() else "").join(one.strip() for one in sentences))
+    return Paragraph((" " if is_english_active() else "").join(one.strip() for one in sentences))
 
 
 def _report(report: count.Report, rules: Rules) -> Iterator[Block]:
@@ -212,7 +212,7 @@ def voters(frame: Frame) -> list[ListSheet]:
         ]
     else:
         listed = _homes(file)
-    need(listed, _("名单上还没有人。"))
+    require(listed, _("名单上还没有人。"))
     rows = []
     for home, pairs in groupby(listed, key=lambda pair: pair[0]):
         names = [name for _home, name in pairs]
@@ -249,7 +249,7 @@ def rulings(frame: Frame) -> list[Record]:
         for row, one in pairs
         if row.ruling and not one.vote
     ]
-    need(rows, _("还没有处理过申诉。"))
+    require(rows, _("还没有处理过申诉。"))
     table = Table([Column(_("哪天收到的"), 3), Column(_("结果"), 3), Column(_("理由"), 6)], rows)
     return [frame.build_record_sheet(NOTICES["rulings"], [table, Signing([_("选举委员会")])])]
 

@@ -16,7 +16,7 @@ from mulin.apps.election.queries import register
 from mulin.apps.election.queries.file import File
 from mulin.apps.election.rules import reasons, wording
 from mulin.apps.election.rules.voting import current
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 from mulin.engines.typeset import (
     Block,
     Column,
@@ -80,7 +80,7 @@ def signing(frame: Frame) -> list[ListSheet]:
             rows[stations.find_voter_box(one)].append(
                 [line.name, line.person.place.title if line.person else "", proxy, ""]
             )
-    need(rows, _("名单上还没有人。"))
+    require(rows, _("名单上还没有人。"))
     columns = [Column(_("姓名"), 3), Column(_("门牌"), 4), Column(_("委托"), 3), Column(_("领票签名"), 4)]
     said = _("共 %(n)s 位。不在这张表上的，不在这里发票。不要记存根号。")
     return [
@@ -158,7 +158,7 @@ def seats(frame: Frame) -> list[Record]:
     file = frame.file
     vote = current(file.state, "voting", "counting")
     rows = seated(file).select_related("table")
-    need(rows, _("还没有计票桌。"))
+    require(rows, _("还没有计票桌。"))
     typist = _("听唱票，在自己的设备上录。不看另一位的，也不商量。没有网照样录。")
     tasks = {
         "caller": _("唱票人在每张票的背面用铅笔写上顺序号，从 1 起，先念号，再念记号。"),

@@ -14,7 +14,7 @@ from mulin.apps.election.models import Objection, Sheet, Table
 from mulin.apps.election.queries.file import File, spelling_digest
 from mulin.apps.election.rules import marks, paper_sums, reasons, wording
 from mulin.apps.election.rules.state import Papers, Pile, Vote
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 from mulin.core.records.models import Attachment
 from mulin.engines import tally
 
@@ -52,7 +52,7 @@ def list_spellings(file: File, vote: Vote) -> dict[str, str]:
             names += chain.from_iterable(paper_sums.read(text).written.values())
         else:
             names += [name for _post, name in marks.read(text).written]
-    return {name_key(name): name for name in names}
+    return {build_name_key(name): name for name in names}
 
 
 def _describe_joins(file: File, vote: Vote) -> list[str]:

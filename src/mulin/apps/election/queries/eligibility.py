@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.election.models import Candidate
 from mulin.apps.election.queries.file import File
-from mulin.core.groups.eligibility import against_holder, share_a_home
+from mulin.core.groups.eligibility import are_living_together, describe_ineligibility
 
 
 def is_member(file: File, row: Candidate) -> bool:
@@ -27,7 +27,7 @@ def against_offices(file: File, today: date) -> Iterator[str]:
     rows = list(file.row.candidates.filter(order__in=seated).select_related("person__place"))
     for row in rows:
         facts = {"name": str(row)}
-        if why := against_holder(row.person, today):
+        if why := describe_ineligibility(row.person, today):
             yield why
         elif state.rules.party and not is_member(file, row):
             yield _("%(name)s 不在本支部的党员名单上，不能任职。") % facts
@@ -35,5 +35,5 @@ def against_offices(file: File, today: date) -> Iterator[str]:
             yield _("%(name)s 是选票上另选的，上任以前要审查资格：请在“候选人”里点名字。") % facts
     related = {frozenset(pair) for pair in state.relatives}
     for one, other in combinations(rows, 2):
-        if {str(one.order), str(other.order)} in related or share_a_home(one.person, other.person):
+        if {str(one.order), str(other.order)} in related or are_living_together(one.person, other.person):
             yield _("%(name)s 和 %(other)s 是近亲属或者同住，上任以前要有一位退出。") % {"name": one, "other": other}

@@ -19,8 +19,8 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.meetings import queries as meetings
 from mulin.core.meetings.models import Capacity
-from mulin.core.places.normal import name_key
-from mulin.core.records.writing import lines_of
+from mulin.core.places.normal import build_name_key
+from mulin.core.records.writing import load_thread_entries
 from mulin.engines.text.strokes import stroke_key
 
 JOINS = ("thread", "place", "group", "meeting__thread")
@@ -60,23 +60,23 @@ class File:
         post or note is corrected by withdrawing and nominating again.
         """
         printed = {key for one in self.state.votes[: vote.number] for _post, key in one.ballot.lines}
-        taken = {name_key(self.candidates[key].name) for key in printed}
+        taken = {build_name_key(self.candidates[key].name) for key in printed}
         rows = [
             (key, one)
             for key, one in [*self.candidates.items()][: vote.known or None]
-            if key in printed or one.proposer == Candidate.Proposer.BALLOT or name_key(one.name) not in taken
+            if key in printed or one.proposer == Candidate.Proposer.BALLOT or build_name_key(one.name) not in taken
         ]
-        bearers = Counter(name_key(one.name) for _key, one in rows)
-        keys = {name_key(one.name + one.note): key for key, one in rows if one.note}
+        bearers = Counter(build_name_key(one.name) for _key, one in rows)
+        keys = {build_name_key(one.name + one.note): key for key, one in rows if one.note}
         keys |= {
-            name_key(one.name): key
+            build_name_key(one.name): key
             for key, one in rows
-            if bearers[name_key(one.name)] == 1 or one.proposer == Candidate.Proposer.BALLOT
+            if bearers[build_name_key(one.name)] == 1 or one.proposer == Candidate.Proposer.BALLOT
         }
 
         def find_key(name: str) -> str:
             joined = vote.joined.get(spelling_digest(name)) if vote.joined else None
-            return joined or keys.get(name_key(name), UNKNOWN + name_key(name))
+            return joined or keys.get(build_name_key(name), UNKNOWN + build_name_key(name))
 
         return find_key
 
@@ -101,24 +101,24 @@ class File:
         """
         if self.row.meeting is None:
             return self.row.voters.count(), None
-        meeting = meetings.state(self.row.meeting)
+        meeting = meetings.load_meeting_state(self.row.meeting)
         listed = {name for name, line in meeting.roll.items() if line.capacity == Capacity.REPRESENTATIVE}
         return len(listed), len(listed & {seat.listed for seat in meeting.sitting_seats.values() if not seat.proxy})
 
 
 def elections(viewer: Viewer, purpose: str = "list") -> QuerySet[Election]:
     """Return the elections that the viewer may see or, with the purpose `run`, may run; latest first."""
-    return gate.visible(Election.objects.select_related(*JOINS), viewer, purpose).order_by("-starts_at", "-pk")
+    return gate.filter_visible(Election.objects.select_related(*JOINS), viewer, purpose).order_by("-starts_at", "-pk")
 
 
 def of(row: Election) -> File:
     """Return an election's row together with the state computed from its entries."""
-    return File(row, fold(lines_of(row.thread)))
+    return File(row, fold(load_thread_entries(row.thread)))
 
 
 def read(number: str, viewer: Viewer, purpose: str = "read") -> File:
     """Load the election with this number and its state, or raise 404 if the viewer has no access."""
-    return of(gate.get(Election.objects.select_related(*JOINS), viewer, purpose, thread__number=number))
+    return of(gate.get_visible_or_404(Election.objects.select_related(*JOINS), viewer, purpose, thread__number=number))
 
 
 def _digest(*parts: Any) -> str:
@@ -127,7 +127,7 @@ def _digest(*parts: Any) -> str:
 
 def spelling_digest(name: str) -> str:
     """Return the digest that an entry stores instead of a write-in spelling counted for another name."""
-    return _digest(name_key(name))
+    return _digest(build_name_key(name))
 
 
 def candidate_digest(one: Candidate, pledges: Iterable[Pledge]) -> str:

@@ -13,7 +13,7 @@ from mulin.apps.election.queries.file import File
 from mulin.apps.election.rules import ballots, reasons, voting, wording
 from mulin.apps.election.rules.preparing import NOTICES, WRITTEN_ELSEWHERE
 from mulin.apps.election.rules.state import State
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 
 STEPS = {
     "list": gettext_lazy("名单"),
@@ -44,7 +44,7 @@ def namesakes(file: File) -> list[str]:
             _("有两位都叫%(name)s，请给每一位写上不同的区别。") % {"name": one.name}
             for one in rows
             for other in rows
-            if one != other and name_key(one.name) == name_key(other.name) and one.note in {"", other.note}
+            if one != other and build_name_key(one.name) == build_name_key(other.name) and one.note in {"", other.note}
         }
     )
 

@@ -11,11 +11,11 @@ from mulin.apps.election.queries.file import File
 from mulin.apps.election.rules.usual import ADULT
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.people.ages import surely_under
+from mulin.core.people.ages import build_under_age_filter
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import as_walked
-from mulin.core.places.queries import prefixes
+from mulin.core.places.normal import build_natural_sort_key
+from mulin.core.places.queries import list_path_prefixes
 
 MOST_AT_ONCE = 500
 
@@ -26,15 +26,17 @@ def parts(file: File) -> list[tuple[Place, str]]:
     rows = Place.objects.filter(path__startswith=home.path).exclude(kind=Kind.DOOR).exclude(pk=home.pk)
     return [
         (one, f"{one.parent.title} {one.title}" if one.parent and one.parent_id != home.pk else one.title)
-        for one in sorted(rows.select_related("parent"), key=lambda one: as_walked(one.path))
+        for one in sorted(rows.select_related("parent"), key=lambda one: build_natural_sort_key(one.path))
     ]
 
 
 def _unregistered(file: File, place: Place, viewer: Viewer) -> QuerySet[Person]:
     day = file.state.day
     rows = Person.objects.filter(Q(left_on=None) | Q(left_on__gt=day), place_path__startswith=place.path)
-    rows = rows.exclude(surely_under(ADULT, day)).exclude(pk__in=file.row.voters.exclude(person=None).values("person"))
-    return gate.visible(rows, viewer, "list")
+    rows = rows.exclude(build_under_age_filter(ADULT, day)).exclude(
+        pk__in=file.row.voters.exclude(person=None).values("person")
+    )
+    return gate.filter_visible(rows, viewer, "list")
 
 
 def unregistered(file: File, place: Place, viewer: Viewer) -> list[Person]:
@@ -45,19 +47,21 @@ def unregistered(file: File, place: Place, viewer: Viewer) -> list[Person]:
 def count_unregistered(file: File, viewer: Viewer) -> Counter[str]:
     """Count the unregistered residents of every place in the community, by path."""
     homes = _unregistered(file, file.row.place, viewer).values_list("place_path", flat=True)
-    return Counter(path for home in homes for path in prefixes(home))
+    return Counter(path for home in homes for path in list_path_prefixes(home))
 
 
 def voters(file: File, viewer: Viewer, words: str = "") -> QuerySet[Voter]:
     """Return the voters that the viewer may see, in order of registration, optionally filtered by name."""
     rows = file.row.voters.filter(name__contains=words) if words else file.row.voters.all()
-    return gate.visible(rows, viewer, "list").order_by("pk")
+    return gate.filter_visible(rows, viewer, "list").order_by("pk")
 
 
 def by_door(file: File) -> list[Voter]:
     """Return the whole voter register in door order, for printouts."""
     rows = file.row.voters.select_related("person__place__parent", "holder")
-    return sorted(rows, key=lambda one: (as_walked(one.person.place_path) if one.person else ["~"], one.pk))
+    return sorted(
+        rows, key=lambda one: (build_natural_sort_key(one.person.place_path) if one.person else ["~"], one.pk)
+    )
 
 
 class Stations:

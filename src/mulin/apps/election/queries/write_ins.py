@@ -9,7 +9,7 @@ from django.db.models import Q
 
 from mulin.apps.election.queries.file import UNKNOWN, File
 from mulin.core.people.models import Person
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 from mulin.engines import tally
 from mulin.engines.text.initials import sound_alike
 
@@ -25,10 +25,10 @@ class Join:
 
 def find_bearer(file: File, name: str) -> Person | None:
     """Return the only voter with this name or, if no voter has it, the community's only resident with it."""
-    voters = file.row.voters.filter(Q(person__name_key=name_key(name)) | Q(name=name)).select_related("person")
+    voters = file.row.voters.filter(Q(person__name_key=build_name_key(name)) | Q(name=name)).select_related("person")
     found = [one.person for one in voters[:2]]
     if not found:
-        residents = Person.objects.filter(name_key=name_key(name), place_path__startswith=file.row.place.path)
+        residents = Person.objects.filter(name_key=build_name_key(name), place_path__startswith=file.row.place.path)
         found = [*residents.filter(left_on=None)[:2]] or [*residents[:2]]
     return found[0] if len(found) == 1 else None
 
@@ -42,9 +42,10 @@ def suggest_joins(file: File, sums: tally.Sums) -> list[Join]:
         key: file.get_candidate_name(key) if key.startswith(UNKNOWN) else file.candidates[key].name for key in votes
     }
     return [
-        Join(name_key(name), votes[key], other)
+        Join(build_name_key(name), votes[key], other)
         for key, name in names.items()
         if key.startswith(UNKNOWN) or not file.candidates[key].stands
         for other in names
-        if name_key(name) != name_key(names[other]) and sound_alike(name_key(name), name_key(names[other]))
+        if build_name_key(name) != build_name_key(names[other])
+        and sound_alike(build_name_key(name), build_name_key(names[other]))
     ]

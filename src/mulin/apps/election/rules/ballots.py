@@ -9,7 +9,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.election.rules import wording
 from mulin.apps.election.rules.state import State, Vote
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.engines import tally
 
 
@@ -106,7 +106,7 @@ def against_list(state: State, listed: int) -> Iterator[str]:
         if rules.list_days:
             yield _("名单还没有公布。") + wording.cited(rules, "list_days")
     elif (first := hung + timedelta(days=rules.list_days)) > state.day:
-        said = _("名单公布得晚了，最早 %(day)s 可以选，请改日子。") % {"day": short_day(first)}
+        said = _("名单公布得晚了，最早 %(day)s 可以选，请改日子。") % {"day": format_short_date(first)}
         yield said + wording.cited(rules, "list_days") + _("贴的日子记错了，请照实再记一次。")
     elif "list" in state.stale or listed != state.listed:
         yield _("名单公布以后改过，请重新贴出来。")

@@ -8,23 +8,23 @@ from datetime import date, datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.rules.state import Fact, Objection, SetAside, State, Vote
-from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal, require
 
 COMMITTEE, HIGHER = "committee", "higher"  # who decided
 
 
 def objected(state: State, fact: Fact, at: datetime) -> State:
     """Add an objection to an election result; the national laws set no deadline for one."""
-    need(state.counted, _("还没有选举结果。"))
-    day, published = date.fromisoformat(fact["on"]), local_day(state.counted[0].ended_at or at)
-    need(published <= day <= local_day(at), _("收到异议的日子要在公布票数以后，不能晚于今天。"))
+    require(state.counted, _("还没有选举结果。"))
+    day, published = date.fromisoformat(fact["on"]), to_local_date(state.counted[0].ended_at or at)
+    require(published <= day <= to_local_date(at), _("收到异议的日子要在公布票数以后，不能晚于今天。"))
     objection = Objection(day, vote=state.counted[-1].number, changes=state.changes)
     return replace(state, objections=(*state.objections, objection))
 
 
 def _need_body(state: State, fact: Fact) -> None:
-    need(not state.begun_on or fact["body"] == HIGHER, _("新班子已经上任，要由街道（乡镇）处理。"))
+    require(not state.begun_on or fact["body"] == HIGHER, _("新班子已经上任，要由街道（乡镇）处理。"))
 
 
 def ruled(state: State, fact: Fact, _at: datetime) -> State:
@@ -35,7 +35,7 @@ def ruled(state: State, fact: Fact, _at: datetime) -> State:
     _need_body(state, fact)
     said = _("异议成立的，请先重新计票、宣布选举无效或者取消当选资格，再来答复。")
     # `changes` grows with each vote set aside or candidate withdrawn since the objection arrived.
-    need(not fact["upheld"] or state.changes > one.changes, said)
+    require(not fact["upheld"] or state.changes > one.changes, said)
     objections = list(state.objections)
     objections[fact["order"] - 1] = replace(one, upheld=fact["upheld"], body=fact["body"], reason=fact["reason"])
     return replace(state, objections=tuple(objections))
@@ -43,11 +43,11 @@ def ruled(state: State, fact: Fact, _at: datetime) -> State:
 
 def _set_aside(state: State, kinds: dict[int, str], fact: Fact, at: datetime) -> State:
     """Mark votes as set aside: their totals stay but elect nobody, and the offices based on them end."""
-    need(not state.running, _("还有一次投票没有结果。请先计完，或者宣布它作废。"))
+    require(not state.running, _("还有一次投票没有结果。请先计完，或者宣布它作废。"))
     _need_body(state, fact)
     votes = list(state.votes)
     for number, kind in kinds.items():
-        why = SetAside(kind, fact["body"], fact["reason"], local_day(at))
+        why = SetAside(kind, fact["body"], fact["reason"], to_local_date(at))
         votes[number - 1] = replace(votes[number - 1], phase="set_aside", set_aside=why)
     stale = state.stale | {"result"}
     return replace(state, votes=tuple(votes), begun_on=None, handed_on=None, approved_by="", stale=stale)
@@ -77,6 +77,6 @@ def recount_ordered(state: State, fact: Fact, at: datetime) -> State:
 
 def annulled(state: State, fact: Fact, at: datetime) -> State:
     """Annul an election on the higher body's order; the voter list and candidates stay, and voting restarts."""
-    need(fact["body"] == HIGHER, _("选举无效要由街道（乡镇）认定。"))
-    need(state.decided, _("还没有选举结果。"))
+    require(fact["body"] == HIGHER, _("选举无效要由街道（乡镇）认定。"))
+    require(state.decided, _("还没有选举结果。"))
     return _set_aside(state, {vote.number: "annulled" for vote in state.decided}, fact, at)

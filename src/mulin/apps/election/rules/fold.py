@@ -10,8 +10,8 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.rules import contesting, preparing, voting
 from mulin.apps.election.rules.state import Fact, State
-from mulin.core.records.writing import Line
-from mulin.core.refusals import need
+from mulin.core.records.writing import EntryData
+from mulin.core.refusals import require
 
 OVER = _("这次选举已经结束了。")
 STEPS: dict[str, Callable[[State, Fact, datetime], State]] = {
@@ -50,14 +50,14 @@ STEPS: dict[str, Callable[[State, Fact, datetime], State]] = {
 AFTERWARDS = frozenset({"work_handed_over", "result_objected", "result_ruled", "recount_ordered", "election_annulled"})
 
 
-def step(state: State, line: Line) -> State:
+def step(state: State, line: EntryData) -> State:
     """Return an election's state after one more entry, raising `Refusal` if the rules forbid the entry."""
     if line.verb not in STEPS:  # a text or a photo was removed
         return state
-    need(not state.over or line.verb in AFTERWARDS, OVER)
+    require(not state.over or line.verb in AFTERWARDS, OVER)
     return STEPS[line.verb](state, line.payload, line.at)
 
 
-def fold(lines: Sequence[Line]) -> State:
+def fold(lines: Sequence[EntryData]) -> State:
     """Compute an election's state from all its entries."""
     return reduce(step, lines[1:], preparing.opened(lines[0].payload))

@@ -10,7 +10,7 @@ from collections.abc import Callable
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.places.normal import joined_name
+from mulin.core.places.normal import clean_typed_name
 from mulin.engines import tally
 
 VOID = "void"
@@ -30,7 +30,7 @@ def names(typed: str) -> list[str]:
     >>> names("王 五、李四 张小三，Li Ming")
     ['王五', '李四', '张小三', 'Li Ming']
     """
-    parts = [joined_name(part) for part in _BETWEEN.split(typed)]
+    parts = [clean_typed_name(part) for part in _BETWEEN.split(typed)]
     return [name for part in parts if part for name in (part.split() if _SHORT_NAMES.fullmatch(part) else [part])]
 
 

@@ -12,8 +12,8 @@ from dataclasses import asdict, dataclass
 
 from django.utils.translation import gettext as _
 
-from mulin.core.places.normal import name_key
-from mulin.core.refusals import need
+from mulin.core.places.normal import build_name_key
+from mulin.core.refusals import require
 from mulin.engines import tally
 
 SHEET = 0  # its number; single ballots count from 1
@@ -52,7 +52,7 @@ def list_figures(ballot: tally.Ballot, sums: PaperSums) -> dict[tuple[str, str, 
     for (post, key), yes, no in zip(ballot.lines, sums.yes, sums.no, strict=True):
         found |= {("yes", post, key): yes, ("no", post, key): no}
     for post, names in sums.written.items():
-        found |= {("written", post, name_key(name)): n for name, n in names.items()}
+        found |= {("written", post, build_name_key(name)): n for name, n in names.items()}
     # Zeros are dropped, so that a figure left out equals a figure typed as 0.
     return {what: n for what, n in found.items() if n}
 
@@ -66,7 +66,7 @@ def add_up(
         for name, votes in names.items():
             yes[post, key_of(name)] += votes
     void = {post.key: sums.void + sums.spoiled.get(post.key, 0) for post in ballot.posts}
-    need(max(void.values()) <= sums.papers, _("无效票比这一桌的票还多，请核对。"))
+    require(max(void.values()) <= sums.papers, _("无效票比这一桌的票还多，请核对。"))
     lines, by_post, by_name = [], Counter[str](), Counter[str]()
     for (post, key), votes in yes.items():
         if key in ballot.struck:
@@ -75,10 +75,10 @@ def add_up(
         by_post[post] += votes
         by_name[key] += votes
         said = _("%(name)s的票数比有效票 %(valid)s 张还多，请核对。") % {"name": name_of(key), "valid": valid}
-        need(votes + against <= valid and by_name[key] <= sums.papers - sums.void, said)
+        require(votes + against <= valid and by_name[key] <= sums.papers - sums.void, said)
         lines.append(tally.Line(post, key, votes, against, valid - votes - against, void[post]))
     for one in ballot.posts:
         facts = {"seats": one.seats, "valid": sums.papers - void[one.key], "votes": by_post[one.key]}
         said = _("选 %(seats)s 名的职务，%(valid)s 张有效票上不会有 %(votes)s 个赞成。多选的票要算无效，请核对。")
-        need(facts["votes"] <= one.seats * facts["valid"], said % facts)
+        require(facts["votes"] <= one.seats * facts["valid"], said % facts)
     return tally.total(ballot, [tally.Sums(sums.papers, sums.void, void, tuple(lines))])

@@ -11,9 +11,9 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.election.rules import ballots, wording
 from mulin.apps.election.rules.state import Fact, Notice, Objection, Runner, State
 from mulin.apps.election.rules.usual import from_facts
-from mulin.core.language import short_day
-from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal, need
+from mulin.core.language import format_short_date
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal, require
 
 MOST_CANDIDATES, MOST_BOXES = 30, 40
 NOTICES = {
@@ -36,7 +36,7 @@ CLOSED = gettext_lazy("投票已经开始，名单和委托不能再改。")
 
 def _past(fact: Fact, at: datetime) -> date:
     day = date.fromisoformat(fact["on"])
-    if not local_day(at) - timedelta(days=366) <= day <= local_day(at):
+    if not to_local_date(at) - timedelta(days=366) <= day <= to_local_date(at):
         raise Refusal(_("日期要是今天，或者一年以内已经过去的一天。"))
     return day
 
@@ -53,16 +53,16 @@ def opened(fact: Fact) -> State:
 
 def moved(state: State, fact: Fact, _at: datetime) -> State:
     """Change an election's time or room, marking the posted notices that state them as outdated."""
-    need(not (state.running and state.running.boxes), _("票箱已经开了，不能改日子。"))
+    require(not (state.running and state.running.boxes), _("票箱已经开了，不能改日子。"))
     stale = state.stale | ({"day", "voting"} & {one.kind for one in state.notices})
     return replace(state, starts_at=datetime.fromisoformat(fact["starts_at"]), room=fact["room"], stale=stale)
 
 
 def cancelled(state: State, fact: Fact, _at: datetime) -> State:
     """Cancel an election, unless somebody is elected, a vote is running or an objection to a result is open."""
-    need(not any(state.seated.values()), _("已经有人当选，不能取消。"))
-    need(not state.running, _("选票已经印了，请先把这次投票作废。"))
-    need(not state.contested, _("对结果的异议还没有答复。"))
+    require(not any(state.seated.values()), _("已经有人当选，不能取消。"))
+    require(not state.running, _("选票已经印了，请先把这次投票作废。"))
+    require(not state.contested, _("对结果的异议还没有答复。"))
     return replace(state, cancelled=fact["reason"])
 
 
@@ -70,10 +70,10 @@ def hung(state: State, fact: Fact, at: datetime) -> State:
     """Add a posted notice to an election's state."""
     notice = Notice(fact["kind"], _past(fact, at), fact["where"], fact["photo"])
     if notice.kind == "list":
-        need(fact["listed"], _("名单上还没有人。"))
+        require(fact["listed"], _("名单上还没有人。"))
     if notice.kind == "result":
-        need(not state.running, _("票还没有计完，或者还有没对上的地方，不能公布结果。"))
-        need(state.votes and notice.on >= local_day(state.votes[-1].ended_at or at), _("那一天还没有结果。"))
+        require(not state.running, _("票还没有计完，或者还有没对上的地方，不能公布结果。"))
+        require(state.votes and notice.on >= to_local_date(state.votes[-1].ended_at or at), _("那一天还没有结果。"))
     return replace(
         state,
         notices=(*state.notices, notice),
@@ -84,7 +84,7 @@ def hung(state: State, fact: Fact, at: datetime) -> State:
 
 def need_open_register(state: State, at: datetime) -> None:
     """Refuse changes to the voter register from the start of election day until the running vote ends."""
-    need(not (state.running and local_day(at) >= state.day), CLOSED)
+    require(not (state.running and to_local_date(at) >= state.day), CLOSED)
 
 
 def voters_changed(state: State, fact: Fact, at: datetime) -> State:
@@ -111,7 +111,7 @@ def objected(state: State, fact: Fact, at: datetime) -> State:
     if hung_on is None or last is None or day < hung_on:
         raise Refusal(_("名单公布以后才能申诉。"))
     if day > last:
-        said = _("申诉到 %(day)s 为止。") % {"day": short_day(last)}
+        said = _("申诉到 %(day)s 为止。") % {"day": format_short_date(last)}
         raise Refusal(said + wording.cited(state.rules, "objection_days"))
     need_open_register(state, at)
     return replace(state, objections=(*state.objections, Objection(day)))
@@ -121,7 +121,7 @@ def ruled(state: State, fact: Fact, _at: datetime) -> State:
     """Record the election committee's ruling on an objection to the voter list."""
     objections = list(state.objections)
     one = objections[fact["order"] - 1]
-    need(one.upheld is None and not one.vote, _("这件申诉已经处理了。"))
+    require(one.upheld is None and not one.vote, _("这件申诉已经处理了。"))
     objections[fact["order"] - 1] = replace(one, upheld=fact["upheld"])
     return replace(state, objections=tuple(objections), stale=state.stale | {"rulings"})
 
@@ -137,10 +137,10 @@ def _with(state: State, key: str, runner: Runner) -> State:
 
 def nominated(state: State, fact: Fact, _at: datetime) -> State:
     """Add a nominated candidate to an election's state."""
-    need(not state.running, PRINTED)
-    need(sum(not one.written for one in state.runners.values()) < MOST_CANDIDATES, _("候选人太多了。"))
+    require(not state.running, PRINTED)
+    require(sum(not one.written for one in state.runners.values()) < MOST_CANDIDATES, _("候选人太多了。"))
     unfilled = {post for post, held in state.seated.items() if len(held) < state.seats[post]}
-    need(fact["posts"] and unfilled.issuperset(fact["posts"]), _("请选还有名额的职务。"))
+    require(fact["posts"] and unfilled.issuperset(fact["posts"]), _("请选还有名额的职务。"))
     if fact["proposer"] == "voters" and fact["proposers"] < state.rules.proposers:
         said = _("联名的只有 %(n)s 位。") % {"n": fact["proposers"]}
         raise Refusal(said + wording.cited(state.rules, "proposers"))
@@ -153,9 +153,9 @@ def nominated(state: State, fact: Fact, _at: datetime) -> State:
 def described(state: State, fact: Fact, _at: datetime) -> State:
     """Update a candidate's profile; once the candidate has been voted on, only the note may change."""
     one = state.runners[fact["key"]]
-    need(not state.running, PRINTED)
+    require(not state.running, PRINTED)
     voted_on = any(key == fact["key"] for vote in state.decided for _post, key in vote.ballot.lines)
-    need(not voted_on or fact["note_only"], _("大家已经照这些话投过票，不能再改。"))
+    require(not voted_on or fact["note_only"], _("大家已经照这些话投过票，不能再改。"))
     runners = {key: replace(other, kin=other.kin - {fact["key"]}) for key, other in state.runners.items()}
     one = replace(one, digest=fact["digest"], woman=fact["woman"], kin=frozenset(fact["kin"]))
     return _with(replace(state, runners=runners), fact["key"], one)
@@ -173,16 +173,16 @@ def _need_her_turn(state: State, key: str) -> None:
     for other, one in state.runners.items():
         more, under = count_recommendations(state, other)
         passed_over = more > votes and post in {"", under} and not (one.checked or one.withdrawn)
-        need(not passed_over, _("还有得票更多的人没有审查。请按得票多少确定；不符合条件的，先取消资格。"))
+        require(not passed_over, _("还有得票更多的人没有审查。请按得票多少确定；不符合条件的，先取消资格。"))
 
 
 def checked(state: State, fact: Fact, _at: datetime) -> State:
     """Mark a candidate as having passed the eligibility check."""
     one = state.runners[fact["key"]]
-    need(not state.running, PRINTED)
+    require(not state.running, PRINTED)
     first = _("先由党员和居民推荐，再由上级党委确定候选人。") if state.rules.party else _("先投票提名，再审查。")
-    need(not state.recommending, first)
-    need(not one.checked and not one.withdrawn, _("这一位已经审查过了，或者已经退出。"))
+    require(not state.recommending, first)
+    require(not one.checked and not one.withdrawn, _("这一位已经审查过了，或者已经退出。"))
     if state.rules.nomination == "vote" and not (state.decided or one.lapsed):
         _need_her_turn(state, fact["key"])
     kin = one.kin | frozenset(fact.get("kin", ()))
@@ -191,7 +191,7 @@ def checked(state: State, fact: Fact, _at: datetime) -> State:
 
 def check_lapsed(state: State, fact: Fact, _at: datetime) -> State:
     """Cancel a candidate's eligibility check because the checker now has a stake in the election."""
-    need(not state.running, PRINTED)
+    require(not state.running, PRINTED)
     return _with(state, fact["key"], replace(state.runners[fact["key"]], checked=False, lapsed=True))
 
 
@@ -201,11 +201,11 @@ def withdrew(state: State, fact: Fact, at: datetime) -> State:
     Once a box is open the vote stands; otherwise a loser could undo it by withdrawing.
     """
     one, vote = state.runners[fact["key"]], state.running
-    need(not one.withdrawn, _("这一位已经退出了。"))
+    require(not one.withdrawn, _("这一位已经退出了。"))
     after = _with(state, fact["key"], replace(one, withdrawn=fact["reason"]))
     if vote is None:
         return after
-    need(all(fact["key"] not in post.held for post in vote.ballot.posts), _("请等这次投票有了结果再记。"))
+    require(all(fact["key"] not in post.held for post in vote.ballot.posts), _("请等这次投票有了结果再记。"))
     vote = replace(vote, ballot=replace(vote.ballot, struck=vote.ballot.struck | {fact["key"]}))
     if not vote.boxes and any(ballots.too_few(after, vote.ballot)):
         vote = replace(vote, phase="void", ended_at=at)
@@ -214,34 +214,34 @@ def withdrew(state: State, fact: Fact, at: datetime) -> State:
 
 def box_added(state: State, fact: Fact, _at: datetime) -> State:
     """Add a polling station or a mobile box to an election's state."""
-    need(not (state.running and state.running.boxes), _("票箱已经开了，不能再加。"))
-    need(len(state.boxes) < MOST_BOXES, _("票箱太多了。"))
+    require(not (state.running and state.running.boxes), _("票箱已经开了，不能再加。"))
+    require(len(state.boxes) < MOST_BOXES, _("票箱太多了。"))
     return replace(state, boxes={**state.boxes, fact["box"]: fact["mobile"]})
 
 
 def box_removed(state: State, fact: Fact, _at: datetime) -> State:
     """Remove a ballot box from future votes, unless it is sealed or a box is already open."""
     vote = state.running
-    need(fact["box"] in state.boxes, _("没有这个票箱。"))
-    need(not (vote and (vote.boxes or fact["box"] in vote.seals)), _("封过的票箱要开箱计票，不能撤。"))
+    require(fact["box"] in state.boxes, _("没有这个票箱。"))
+    require(not (vote and (vote.boxes or fact["box"] in vote.seals)), _("封过的票箱要开箱计票，不能撤。"))
     return replace(state, boxes={key: one for key, one in state.boxes.items() if key != fact["box"]})
 
 
 def offices_begun(state: State, fact: Fact, at: datetime) -> State:
     """Record that the elected take office, once the result is posted and uncontested."""
-    need(not state.running and any(state.seated.values()), _("还没有选举结果。"))
-    need(state.find_first_posting_date("result") and "result" not in state.stale, _("请先把选举结果贴出来。"))
+    require(not state.running and any(state.seated.values()), _("还没有选举结果。"))
+    require(state.find_first_posting_date("result") and "result" not in state.stale, _("请先把选举结果贴出来。"))
     if state.open_seats:
-        need(state.may_leave_vacant, _("名额还没有选满，请先再选一次。"))
-        need(fact["vacant"], _("名额还没有选满：请再选一次，或者勾上“缺额以后补选”。"))
+        require(state.may_leave_vacant, _("名额还没有选满，请先再选一次。"))
+        require(fact["vacant"], _("名额还没有选满：请再选一次，或者勾上“缺额以后补选”。"))
     held = {key for keys in state.seated.values() for key in keys}
-    need(not any(held.issuperset(pair) for pair in state.relatives), _("当选的人里有近亲属，上任以前要有一位退出。"))
-    need(not state.contested, _("对结果的异议还没有答复。"))
-    return replace(state, begun_on=local_day(at), approved_by=fact.get("approved_by", ""))
+    require(not any(held.issuperset(pair) for pair in state.relatives), _("当选的人里有近亲属，上任以前要有一位退出。"))
+    require(not state.contested, _("对结果的异议还没有答复。"))
+    return replace(state, begun_on=to_local_date(at), approved_by=fact.get("approved_by", ""))
 
 
 def handed_over(state: State, fact: Fact, at: datetime) -> State:
     """Record the date on which the outgoing body handed over its work."""
-    need(state.begun_on and not state.handed_on, _("现在没有要移交的工作。"))
-    need(_past(fact, at) >= state.day, _("移交不会在选举日以前。"))
+    require(state.begun_on and not state.handed_on, _("现在没有要移交的工作。"))
+    require(_past(fact, at) >= state.day, _("移交不会在选举日以前。"))
     return replace(state, handed_on=_past(fact, at))

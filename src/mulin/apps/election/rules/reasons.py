@@ -8,7 +8,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.election.rules import wording
 from mulin.apps.election.rules.state import Objection, SetAside, State, Vote
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.engines.tally import Fault, Outcome, Reason
 
 
@@ -34,19 +34,27 @@ def set_aside(state: State, why: SetAside) -> str:
         "follows": _("%(day)s，%(body)s决定重计前一次投票，这次的结果一并撤销。原因：%(reason)s"),
         "annulled": _("%(day)s，%(body)s认定选举无效，下面的票数不再算数。原因：%(reason)s"),
     }[why.kind]
-    return said % {"day": short_day(why.on), "body": wording.name_body(state.rules, why.body), "reason": why.reason}
+    return said % {
+        "day": format_short_date(why.on),
+        "body": wording.name_body(state.rules, why.body),
+        "reason": why.reason,
+    }
 
 
 def ruling(state: State, one: Objection) -> str:
     """Describe the outcome of an objection to a result, without the objector's name or text."""
     if one.upheld is None:
-        return _("%(day)s收到一件异议，正在处理。") % {"day": short_day(one.on)}
+        return _("%(day)s收到一件异议，正在处理。") % {"day": format_short_date(one.on)}
     said = (
         _("%(day)s收到的异议，%(body)s认为成立：%(reason)s")
         if one.upheld
         else _("%(day)s收到的异议，%(body)s认为不成立：%(reason)s")
     )
-    return said % {"day": short_day(one.on), "body": wording.name_body(state.rules, one.body), "reason": one.reason}
+    return said % {
+        "day": format_short_date(one.on),
+        "body": wording.name_body(state.rules, one.body),
+        "reason": one.reason,
+    }
 
 
 def method(vote: Vote) -> str:

@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import Any
 
 from mulin.apps.election.rules.usual import Rules
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.engines import tally
 
 Fact = Mapping[str, Any]
@@ -178,7 +178,7 @@ class State:
     @property
     def day(self) -> date:
         """Return the date of the election."""
-        return local_day(self.starts_at)
+        return to_local_date(self.starts_at)
 
     @property
     def over(self) -> bool:

@@ -9,7 +9,7 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.meetings.rules.laws import cite
+from mulin.core.meetings.rules.laws import format_citation
 from mulin.core.meetings.rules.procedure import LOCAL, UNVERIFIED
 from mulin.engines import tally
 from mulin.engines.tally import Share
@@ -125,7 +125,7 @@ def from_facts(facts: Mapping[str, Any], sources: Mapping[str, str] | None = Non
 
 
 def _cited(law: str, articles: Mapping[int, str]) -> dict[str, str]:
-    return {name: cite(law, article) for article, names in articles.items() for name in names.split()}
+    return {name: format_citation(law, article) for article, names in articles.items() for name in names.split()}
 
 
 _BOTH = {8: "seats", 14: "code term_years", 17: "list_days objection_days ruling_days"}

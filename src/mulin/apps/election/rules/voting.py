@@ -10,8 +10,8 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.election.rules import ballots, wording
 from mulin.apps.election.rules.state import Closed, Fact, Papers, Pile, Runner, State, Vote
-from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal, require
 from mulin.engines import tally
 
 MOST_TABLES = 30
@@ -34,14 +34,14 @@ def _with(state: State, vote: Vote, **changes: Any) -> State:
 
 def printed(state: State, fact: Fact, _at: datetime) -> State:
     """Begin a vote with the number of ballots printed and the names in the entry's order."""
-    need(not state.running, _("上一次投票还没有结果。"))
-    need(state.open_seats, _("名额已经选满了。"))
+    require(not state.running, _("上一次投票还没有结果。"))
+    require(state.open_seats, _("名额已经选满了。"))
     # A value in `boxes` says whether the box is mobile: at least one fixed station is needed.
-    need(not all(state.boxes.values()), _("请先设一个投票站。"))
+    require(not all(state.boxes.values()), _("请先设一个投票站。"))
     against = [*ballots.against_list(state, fact["listed"]), *ballots.against_candidates(state)]
-    need(not against, "".join(against))
+    require(not against, "".join(against))
     ballot = ballots.next_ballot(state)
-    need(all(sorted(post.names) == sorted(fact["names"][post.key]) for post in ballot.posts), _("候选人对不上。"))
+    require(all(sorted(post.names) == sorted(fact["names"][post.key]) for post in ballot.posts), _("候选人对不上。"))
     posts = tuple(replace(post, names=tuple(fact["names"][post.key])) for post in ballot.posts)
     vote = Vote(len(state.votes) + 1, replace(ballot, posts=posts), fact["printed"], state.recommending)
     # Whoever joined after a vote that was set aside since is on this ballot, and no newcomer to the next.
@@ -58,11 +58,11 @@ def _need_seal(vote: Vote, box: int, seal: str) -> None:
 def box_handed(state: State, fact: Fact, _at: datetime) -> State:
     """Record that a ballot box was sealed empty, or changed hands under the same seal."""
     vote, box = current(state, "voting"), fact["box"]
-    need(box in state.boxes and box not in vote.boxes, _("这个票箱已经开了。"))
+    require(box in state.boxes and box not in vote.boxes, _("这个票箱已经开了。"))
     if box in vote.seals:
         _need_seal(vote, box, fact["seal"])
     else:
-        need(fact["seal"] not in vote.seals.values(), _("这个封条号已经用在别的票箱上了。"))
+        require(fact["seal"] not in vote.seals.values(), _("这个封条号已经用在别的票箱上了。"))
     if state.boxes[box] and fact["keepers"] < state.rules.mobile_keepers:
         raise Refusal(_("只写了 %(n)s 位。") % {"n": fact["keepers"]} + wording.cited(state.rules, "mobile_keepers"))
     return _with(state, vote, seals={**vote.seals, box: fact["seal"]}, custody=(*vote.custody, fact["digest"]))
@@ -80,10 +80,10 @@ def _need_sum(vote: Vote) -> None:
 def box_opened(state: State, fact: Fact, at: datetime) -> State:
     """Record the numbers of an opened box's still folded ballots, correctable until there is a result."""
     vote, box = current(state, "voting", "counting"), fact["box"]
-    need(box in (vote.boxes if vote.recounts else state.boxes), _("没有这个票箱。"))
-    need(vote.recommending or local_day(at) >= state.day, _("还没到选举日。"))
+    require(box in (vote.boxes if vote.recounts else state.boxes), _("没有这个票箱。"))
+    require(vote.recommending or to_local_date(at) >= state.day, _("还没到选举日。"))
     if not state.rules.in_hall:
-        need(box in vote.seals, _("这个票箱没有封箱的记录，请先记下封条号和看管的人。"))
+        require(box in vote.seals, _("这个票箱没有封箱的记录，请先记下封条号和看管的人。"))
         _need_seal(vote, box, fact["seal"])
     vote = replace(vote, boxes={**vote.boxes, box: Papers(*fact["papers"])})
     if len(state.boxes) == 1:
@@ -106,13 +106,13 @@ def judged(state: State, vote: Vote, due: int, present: int | None) -> Vote:
 def count_begun(state: State, fact: Fact, at: datetime) -> State:
     """Start the count once all boxes are open, or void the vote if its turnout figures are faulty."""
     vote = current(state, "voting", "counting")
-    need(vote.recounts or vote.boxes.keys() == state.boxes.keys(), _("还有票箱没有开。"))
+    require(vote.recounts or vote.boxes.keys() == state.boxes.keys(), _("还有票箱没有开。"))
     _need_sum(vote)
     if vote.recounts:  # who could vote that day does not change
         vote = judged(state, vote, vote.due, None if fact["present"] is None else vote.present)
     else:
         against = list(ballots.against_list(state, fact["due"]))
-        need(not against, "".join(against))
+        require(not against, "".join(against))
         vote = judged(state, vote, fact["due"], fact["present"])
     if vote.papers.issued > (most := min(vote.due, vote.present)):
         said = _("发出了 %(issued)s 张，可是能领票的只有 %(most)s 位。请核对签到和名单。")
@@ -130,7 +130,7 @@ def voided(state: State, fact: Fact, at: datetime) -> State:
 def table_seated(state: State, fact: Fact, _at: datetime) -> State:
     """Add a counting table to the running vote."""
     vote = current(state, "voting", "counting")
-    need(len(vote.tables) < MOST_TABLES, _("计票桌太多了。"))
+    require(len(vote.tables) < MOST_TABLES, _("计票桌太多了。"))
     if fact.get("on_paper"):
         vote = replace(vote, on_paper=vote.on_paper | {fact["table"]})
     return _with(state, vote, tables={**vote.tables, fact["table"]: None})
@@ -139,7 +139,7 @@ def table_seated(state: State, fact: Fact, _at: datetime) -> State:
 def need_open_table(state: State, table: int) -> Vote:
     """Return the vote being counted, refusing if the given counting table is closed."""
     vote = current(state, "counting")
-    need(vote.tables[table] is None, _("这一桌已经计完了。还要录，请监票人重新打开。"))
+    require(vote.tables[table] is None, _("这一桌已经计完了。还要录，请监票人重新打开。"))
     return vote
 
 
@@ -165,7 +165,7 @@ def table_closed(state: State, fact: Fact, _at: datetime) -> State:
 def table_reopened(state: State, fact: Fact, _at: datetime) -> State:
     """Mark a closed counting table as open again."""
     vote = current(state, "counting")
-    need(vote.tables[fact["table"]], _("这一桌还没有计完。"))
+    require(vote.tables[fact["table"]], _("这一桌还没有计完。"))
     return _with(state, vote, tables={**vote.tables, fact["table"]: None})
 
 
@@ -216,11 +216,11 @@ def _pile(fact: Fact) -> Pile:
 def announced(state: State, fact: Fact, at: datetime) -> State:
     """Record a vote's published totals and compute the winners from them; no entry stores the winners."""
     vote = current(state, "counting")
-    need(not against_result(vote), against_result(vote))
+    require(not against_result(vote), against_result(vote))
     vote = replace(vote, piles=tuple(map(_pile, fact["piles"])))
-    need(vote.sums.papers == vote.papers.returned, _("票数加起来对不上。"))
+    require(vote.sums.papers == vote.papers.returned, _("票数加起来对不上。"))
     photos = {int(table): sha256 for table, sha256 in fact.get("photos", {}).items()}
-    need(vote.on_paper <= photos.keys(), _("在纸上计票的每一桌，都要有签了字的计票单照片。"))
+    require(vote.on_paper <= photos.keys(), _("在纸上计票的每一桌，都要有签了字的计票单照片。"))
     vote = replace(vote, photos=photos, joined=fact.get("joined", {}))
     runners = dict(state.runners)
     for one in fact["written"]:

@@ -8,9 +8,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop, ngettext
 
 from mulin.apps.election.rules.usual import SHIPPED, Rules
-from mulin.core.meetings.rules.laws import citation
+from mulin.core.meetings.rules.laws import parse_citation
 from mulin.core.meetings.rules.procedure import UNVERIFIED
-from mulin.core.meetings.rules.wording import Figure
+from mulin.core.meetings.rules.wording import ProcedureFigure
 from mulin.engines.tally import Share
 
 POSTS = ("head", "deputy", "member")  # the highest first
@@ -149,21 +149,23 @@ def _words(rules: Rules) -> dict[str, str]:
     }
 
 
-def figures(rules: Rules) -> Iterator[Figure]:
+def figures(rules: Rules) -> Iterator[ProcedureFigure]:
     """Yield every rule of this kind of election, in words and with its source."""
     words = _words(rules)
     for name, title in LABELS.items():
         if words.get(name):
             source = rules.sources.get(name, "")
-            cited, checked = citation(source), source != UNVERIFIED
+            cited, checked = parse_citation(source), source != UNVERIFIED
             said = str(cited) if cited else source if checked else ""
-            law = citation(SHIPPED[rules.code].source(name))
+            law = parse_citation(SHIPPED[rules.code].source(name))
             if law and not cited:  # a stricter local figure
                 said = f"{said} · {law}"
-            yield Figure(name, str(title), words[name], said, checked, bool(law), law.law.since if law else None)
+            yield ProcedureFigure(
+                name, str(title), words[name], said, checked, bool(law), law.law.since if law else None
+            )
 
 
-def figure(rules: Rules, name: str) -> Figure:
+def figure(rules: Rules, name: str) -> ProcedureFigure:
     """Return one election rule by name, in words and with its source."""
     return next(one for one in figures(rules) if one.name == name)
 

@@ -30,16 +30,16 @@ from mulin.apps.election.rules.state import Vote
 from mulin.apps.election.views.paper_sums import serve_sums
 from mulin.core import offline, typed
 from mulin.core.access import limits, tokens
-from mulin.core.pages import Request, page
-from mulin.core.records.fragment_cache import built
-from mulin.core.refusals import Refusal, need
-from mulin.core.submit import press, status, submit
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.fragment_cache import get_cached_fragment
+from mulin.core.refusals import Refusal, require
+from mulin.core.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
 SEATS, TYPED = "election.seats", "election.typed"  # in the session: open seats, and the typist's seat at each table
 DEVICE = "election.device"
 TRIES, WINDOW = 30, timedelta(minutes=10)
 SHOWN = 5
-SHELL = offline.Shell(
+SHELL = offline.OfflineShell(
     "count",
     "election:shell",
     "^/count/[0-9a-f-]{36}/$",
@@ -68,20 +68,25 @@ def _vote(seat: Seat, file: File) -> Vote | None:
 
 
 def _admit(request: Request, code: str) -> Seat:
-    bucket = f"seat:{limits.address_of(request)}"
-    need(limits.hit(bucket, limit=TRIES, window=WINDOW, now=timezone.now()), _("试的次数太多了，请过十分钟再试。"))
-    rows = Seat.objects.filter(code_mac__in=tokens.macs("seat-code", canon.read_code(code)), relieved=False)
+    bucket = f"seat:{limits.get_client_ip(request)}"
+    require(
+        limits.consume_attempt(bucket, limit=TRIES, window=WINDOW, now=timezone.now()),
+        _("试的次数太多了，请过十分钟再试。"),
+    )
+    rows = Seat.objects.filter(
+        code_mac__in=tokens.compute_macs_for_all_keys("seat-code", canon.read_code(code)), relieved=False
+    )
     seat = rows.exclude(role=Seat.Role.CALLER).first()
     if seat is None:
         raise Refusal(_("没有这个口令，或者已经换掉了。请照纸上的再对一遍。"))
     # Only wrong codes count against the rate limit.
-    limits.give_back(bucket)
-    need(_vote(seat, of(seat.table.election)), _("这次计票已经结束了。"))
+    limits.refund_attempt(bucket)
+    require(_vote(seat, of(seat.table.election)), _("这次计票已经结束了。"))
     # The two readings must be independent, so one device may not serve both typists of a table.
     roles = request.session.get(TYPED, {})
     if seat.role in counting.TYPISTS:
         same = roles.get(str(seat.table_id), seat.role) == seat.role
-        need(same, _("这台设备已经是这一桌另一位计票人的。两位要各用自己的设备。"))
+        require(same, _("这台设备已经是这一桌另一位计票人的。两位要各用自己的设备。"))
     counting.take_seat(seat=seat, device=request.session.setdefault(DEVICE, secrets.token_hex(16)))
     if seat.role in counting.TYPISTS:
         request.session[TYPED] = {**roles, str(seat.table_id): seat.role}
@@ -90,14 +95,14 @@ def _admit(request: Request, code: str) -> Seat:
     return seat
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def door(request: Request) -> HttpResponse:
     """Show and process the form for a counting seat's access code."""
     form = CodeForm(request.POST if request.method == "POST" else None)
     if form.is_valid():
-        with submit(form, "code"):
+        with refusal_as_form_error(form, "code"):
             return redirect("election:seat", _admit(request, form.cleaned_data["code"]).uuid)
-    return render(request, "election/door.html", {"form": form}, status=status(request))
+    return render(request, "election/door.html", {"form": form}, status=get_form_status_code(request))
 
 
 def _seat(request: Request, uuid: UUID) -> Seat | None:
@@ -107,7 +112,7 @@ def _seat(request: Request, uuid: UUID) -> Seat | None:
 
 def _number(text: str) -> int:
     try:
-        return min(max(typed.whole(text), 0), 1_000_000)
+        return min(max(typed.parse_int(text), 0), 1_000_000)
     except Refusal:
         return 0
 
@@ -137,7 +142,7 @@ def _press(request: Request, seat: Seat, what: str) -> None:
     number = form.cleaned_data["number"] if form.is_valid() else 0
     if seat.role != Seat.Role.SCRUTINEER:
         raise Http404
-    with press(request):
+    with refusal_as_message(request):
         if what in counting.TYPISTS and (sheet := count.disputed(table=seat.table, number=number).first()):
             counting.decide(seat=seat, number=number, reading=marks.read(getattr(sheet, what)), now=now)
         elif what == "strike":
@@ -153,7 +158,7 @@ def _press(request: Request, seat: Seat, what: str) -> None:
 
 def _typed(seat: Seat, form: SheetForm) -> bool:
     if form.is_valid():
-        with submit(form):
+        with refusal_as_form_error(form):
             number, now = form.cleaned_data["number"], timezone.now()
             if seat.role == Seat.Role.SCRUTINEER:
                 counting.decide(seat=seat, number=number, reading=form.reading(), now=now)
@@ -163,7 +168,7 @@ def _typed(seat: Seat, form: SheetForm) -> bool:
     return False
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 @never_cache
 def seat(request: Request, uuid: UUID) -> HttpResponse:  # noqa: PLR0911 - one address, so that a device keeps one page
     """Serve a counting seat's page: the ballot form for a typist, the disputed ballots for the scrutineer."""
@@ -201,7 +206,7 @@ def _ballot(request: Request, row: Seat, file: File, vote: Vote) -> HttpResponse
     """Show or process the form for one ballot, answering a device's queued submission in JSON."""
     form = SheetForm(request.POST, file=file, vote=vote) if request.method == "POST" else None
     if form is None:  # a blank ballot is the same at every seat
-        ballot = built(
+        ballot = get_cached_fragment(
             f"ballot.{file.number}.{vote.number}.{sorted(vote.ballot.struck)}",
             lambda: _lines(SheetForm(file=file, vote=vote)),
         )
@@ -225,10 +230,10 @@ def _ballot(request: Request, row: Seat, file: File, vote: Vote) -> HttpResponse
         "marks": marks,
     }
     context["tabs"] = ""  # a phone needs the room for the ballot
-    return render(request, "election/seat.html", context, status=status(request))
+    return render(request, "election/seat.html", context, status=get_form_status_code(request))
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def who(request: Request, uuid: UUID) -> HttpResponse:
     """Return whether this device still holds a counting seat, which its outbox checks before sending."""
     answer = JsonResponse({"owner": str(uuid), "token": get_token(request)} if _seat(request, uuid) else {"owner": ""})
@@ -236,13 +241,13 @@ def who(request: Request, uuid: UUID) -> HttpResponse:
     return answer
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def shell(request: Request) -> HttpResponse:
     """Show the empty page that replaces a typist's page offline and that the device fills in."""
     return render(request, "election/shell.html")
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def worker(request: Request) -> HttpResponse:
     """Serve the service worker that caches the offline counting page."""
-    return offline.worker(request, SHELL)
+    return offline.serve_service_worker(request, SHELL)

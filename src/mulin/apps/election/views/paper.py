@@ -16,12 +16,12 @@ from mulin.apps.election.paper import notices, voting
 from mulin.apps.election.paper.frame import Frame
 from mulin.apps.election.policies import VERB
 from mulin.apps.election.queries.file import File, read
-from mulin.core.exports import NOBODY, Disclosure, uuids_in
+from mulin.core.exports import NOBODY, Disclosure, iter_column_uuids
 from mulin.core.meetings.models import Capacity
-from mulin.core.pages import Request, page
-from mulin.core.pdf_response import as_pdf, local_sheet
-from mulin.core.records.queries import latest_day
-from mulin.core.submit import press
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.pdf_response import render_pdf_response, typeset_with_local_theme
+from mulin.core.records.queries import find_latest_sealed_day
+from mulin.core.submit import refusal_as_message
 from mulin.engines import typeset
 from mulin.engines.typeset.press import Name
 
@@ -45,7 +45,7 @@ PRIVATE: Papers = {
 
 
 def _frame(request: Request, file: File) -> Frame:
-    day = latest_day()
+    day = find_latest_sealed_day()
     link, door = (
         request.build_absolute_uri(one)
         for one in (reverse("election:election", args=[file.number]), reverse("election:door"))
@@ -57,15 +57,17 @@ def _named_on(file: File, name: str) -> Disclosure:
     """Return the people whom a printout names; candidates and box custodians are exempt as public roles."""
     voters = file.row.voters.all()
     if name == "list" and file.row.meeting:
-        people = uuids_in(file.row.meeting.roll.filter(capacity=Capacity.REPRESENTATIVE), "person__uuid")
+        people = iter_column_uuids(file.row.meeting.roll.filter(capacity=Capacity.REPRESENTATIVE), "person__uuid")
         return Disclosure(people, "name", gettext_noop("打印选民名单"))
     if name in {"list", "signing"}:
-        return Disclosure(uuids_in(voters, "person__uuid"), "address", gettext_noop("打印选民名单"))
+        return Disclosure(iter_column_uuids(voters, "person__uuid"), "address", gettext_noop("打印选民名单"))
     if name == "proxies":
-        people = uuids_in(voters.exclude(holder=None), "person__uuid", "holder__person__uuid")
+        people = iter_column_uuids(voters.exclude(holder=None), "person__uuid", "holder__person__uuid")
         return Disclosure(people, "name", gettext_noop("打印委托投票的名单"))
     if name == "seats":
-        return Disclosure(uuids_in(voting.seated(file), "person__uuid"), "name", gettext_noop("打印计票人的座位条"))
+        return Disclosure(
+            iter_column_uuids(voting.seated(file), "person__uuid"), "name", gettext_noop("打印计票人的座位条")
+        )
     return NOBODY
 
 
@@ -76,26 +78,26 @@ def _print(request: Request, file: File, papers: Papers, name: str) -> HttpRespo
     made = make(_frame(request, file))
     if not made:
         raise Http404
-    return as_pdf(
+    return render_pdf_response(
         kind, made, file=f"{file.number}-{name}", place_path=file.row.place.path, discloses=_named_on(file, name)
     )
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def notice(request: Request, number: str, name: str) -> HttpResponse:
     """Return a public election notice, which names no voter, as PDF."""
     return _print(request, read(number, request.viewer), PUBLIC, name)
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def paper(request: Request, number: str, name: str) -> HttpResponse:
     """Return any election printout except the ballots as PDF, for the election's staff."""
-    with press(request, messages.WARNING):
+    with refusal_as_message(request, messages.WARNING):
         return _print(request, read(number, request.viewer, "run"), PUBLIC | PRIVATE, name)
     return redirect("election:keep", number)
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def ballots(request: Request, number: str, order: int) -> HttpResponse:
     """Return a batch of ballots from stub number `order` as PDF, warning first if the font lacks a character."""
     file = read(number, request.viewer, "run")
@@ -103,7 +105,7 @@ def ballots(request: Request, number: str, order: int) -> HttpResponse:
     if not made:
         raise Http404
     try:
-        missing = local_sheet("election_ballot", made[0], file.row.place.path).missing
+        missing = typeset_with_local_theme("election_ballot", made[0], file.row.place.path).missing
     except typeset.NoFont:
         missing = ()  # `as_pdf` says so
     if missing and "anyway" not in request.GET:
@@ -113,6 +115,6 @@ def ballots(request: Request, number: str, order: int) -> HttpResponse:
         )
         messages.warning(request, said % {"signs": signs})
         return redirect(reverse("election:day", args=[number]) + "?anyway=1")
-    return as_pdf(
+    return render_pdf_response(
         "election_ballot", made, file=f"{number}-ballots-{order}", place_path=file.row.place.path, discloses=NOBODY
     )

@@ -14,7 +14,7 @@ from mulin.apps.election.queries.file import File
 from mulin.apps.election.rules import paper_sums, reasons, wording
 from mulin.apps.election.rules.state import Vote
 from mulin.core.pages import Request
-from mulin.core.submit import status, submit
+from mulin.core.submit import get_form_status_code, refusal_as_form_error
 
 
 def _name_figure(file: File, what: str, post: str, name: str) -> str:
@@ -46,7 +46,7 @@ def serve_sums(request: Request, seat: Seat, file: File, vote: Vote) -> HttpResp
     sent = request.POST if request.method == "POST" and types else None
     form = SumsForm(sent, file=file, vote=vote, entered=paper_sums.read(hers) if hers else None)
     if form.is_valid():
-        with submit(form):
+        with refusal_as_form_error(form):
             counting.enter_sums(seat=seat, sums=form.sums(), now=timezone.now())
             return redirect("election:seat", seat.uuid)
     closed = vote.tables[seat.table.order]
@@ -62,4 +62,4 @@ def serve_sums(request: Request, seat: Seat, file: File, vote: Vote) -> HttpResp
         "differences": _list_differences(file, vote, sheet),
         "tabs": "",
     }
-    return render(request, "election/seat_sums.html", context, status=status(request))
+    return render(request, "election/seat_sums.html", context, status=get_form_status_code(request))

@@ -26,21 +26,21 @@ from mulin.apps.election.rules.state import Vote
 from mulin.apps.election.rules.usual import TITLES
 from mulin.apps.election.views.counting import sits_at
 from mulin.core import gate
-from mulin.core.meetings.views.asked import ROWS
-from mulin.core.pages import Request, page
+from mulin.core.meetings.views.asked import PAGE_SIZE
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
-from mulin.core.places.normal import tidy
-from mulin.core.records.fragment_cache import built
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.records.models import Attachment
-from mulin.core.submit import status, submit
+from mulin.core.submit import get_form_status_code, refusal_as_form_error
 
 NAMES_A_PAGE = 100
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def every(request: Request) -> HttpResponse:
     """List all elections, and the kinds of election rules."""
-    shown = Paginator(elections(request.viewer), ROWS).get_page(request.GET.get("page"))
+    shown = Paginator(elections(request.viewer), PAGE_SIZE).get_page(request.GET.get("page"))
     return render(request, "election/elections.html", {"page": shown, "kinds": TITLES})
 
 
@@ -67,13 +67,13 @@ def _whole(row: Election, *, runs: bool) -> SafeString:
     return render_to_string("election/election_whole.html", context)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def election(request: Request, number: str) -> HttpResponse:
     """Show an election's dates, candidates, rules and result, with an extra link for its staff."""
     by = request.viewer
-    row = gate.get(Election.objects.select_related(*JOINS), by, "read", thread__number=number)
-    runs = by.can(VERB, row.place.path) and gate.may(by, "run", row)
-    whole = built(f"election.{number}.{runs}", lambda: _whole(row, runs=runs))
+    row = gate.get_visible_or_404(Election.objects.select_related(*JOINS), by, "read", thread__number=number)
+    runs = by.can(VERB, row.place.path) and gate.has_permission(by, "run", row)
+    whole = get_cached_fragment(f"election.{number}.{runs}", lambda: _whole(row, runs=runs))
     return render(request, "election/election.html", {"row": row, "whole": whole})
 
 
@@ -83,7 +83,7 @@ def _describe_extras(vote: Vote) -> dict[str, object]:
     return {name: one for name, one in found.items() if one}
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def sums(request: Request, number: str) -> HttpResponse:
     """Return an election's published figures as JSON, for recounting with another program."""
     file = read(number, request.viewer)
@@ -115,7 +115,7 @@ def sums(request: Request, number: str) -> HttpResponse:
     return JsonResponse({**facts, "votes": votes, "elected": state.seated}, json_dumps_params={"ensure_ascii": False})
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def wall(request: Request, number: str) -> HttpResponse:
     """Show the count for a projector; running totals reveal single ballots, so only the hall's staff see them."""
     by = request.viewer
@@ -125,7 +125,9 @@ def wall(request: Request, number: str) -> HttpResponse:
     if vote is None:
         context |= {"reports": count.reports(file)[-1:], "elected": plan.elected(file)}
     else:
-        inside = (by.can(VERB, file.row.place.path) and gate.may(by, "run", file.row)) or sits_at(request, file)
+        inside = (by.can(VERB, file.row.place.path) and gate.has_permission(by, "run", file.row)) or sits_at(
+            request, file
+        )
         tables = count.progress(file, vote)
         total = count.sums(file, vote, None if inside else [])
         context |= {
@@ -142,10 +144,10 @@ def wall(request: Request, number: str) -> HttpResponse:
     return render(request, "election/wall_live.html" if "live" in request.GET else "election/wall.html", context)
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def mine(request: Request, number: str) -> HttpResponse:
     """Show a resident's registration, polling station and objections, and the posted list to those on it."""
-    by, words = request.viewer, tidy(request.GET.get("q", ""))[:60]
+    by, words = request.viewer, collapse_whitespace(request.GET.get("q", ""))[:60]
     file = read(number, by)
     rows = Person.objects.filter(uuid=by.person) if by.person else Person.objects.none()
     person, state = rows.first(), file.state
@@ -156,7 +158,7 @@ def mine(request: Request, number: str) -> HttpResponse:
     contest = OwnResultObjectionForm(request.POST if contests else None, file=file, viewer=by, auto_id="contest-%s")
     sent, send = (contest, contesting.object_to_result) if contests else (form, voters.object_to_list)
     if sent.is_valid():
-        with submit(sent):
+        with refusal_as_form_error(sent):
             send(number=number, person=person, by=by, now=timezone.now(), **sent.cleaned_data)
             messages.success(request, _("记下了。"))
             return redirect(request.get_full_path())
@@ -178,10 +180,10 @@ def mine(request: Request, number: str) -> HttpResponse:
         if person and state.objections
         else [],
     }
-    return render(request, "election/mine.html", context, status=status(request))
+    return render(request, "election/mine.html", context, status=get_form_status_code(request))
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def rules(request: Request, code: str) -> HttpResponse:
     """Redirect the former URL of one kind of election rules to its procedure page."""
     return redirect(reverse("meetings:procedure", args=[code], query=request.GET), permanent=True)

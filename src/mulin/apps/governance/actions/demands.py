@@ -12,21 +12,21 @@ from mulin.apps.governance import queries, rules
 from mulin.apps.governance.actions.registering import open_thread, record, take
 from mulin.apps.governance.models import Demand, Signature
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.models import Group, Kind
+from mulin.core.groups.models import Group, GroupKind
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import audience
-from mulin.core.meetings.actions.calling import LONGEST_TITLE, line
-from mulin.core.meetings.actions.eligibility import need_voter
+from mulin.core.meetings.actions.calling import LONGEST_TITLE, clean_required_line
+from mulin.core.meetings.actions.eligibility import require_eligible_voter
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.rules.statutory import ADULT
 from mulin.core.notifications import direct
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.places.permission import need_at
+from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import Writer, writing
-from mulin.core.refusals import need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import RegisterWriter, write_to_register
+from mulin.core.refusals import require
 
 MOST_STARTED = 3
 
@@ -44,27 +44,27 @@ def start(
     key: str = "",
 ) -> Demand:
     """Start collecting signatures for a meeting, with `person` first; only an owners' meeting has an `area`."""
-    need((body == Demand.Body.OWNERS) == (area is not None), _("业主大会要选小区或者楼；别的会不用选。"))
-    topic = line(topic, LONGEST_TITLE, _("请写议题。"))
-    with writing(by=by, now=now) as writer:
-        if (earlier := idempotency.claim(key, now=now)) is not None:
+    require((body == Demand.Body.OWNERS) == (area is not None), _("业主大会要选小区或者楼；别的会不用选。"))
+    topic = clean_required_line(topic, LONGEST_TITLE, _("请写议题。"))
+    with write_to_register(by=by, now=now) as writer:
+        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return take(Demand, earlier)
         thread = open_thread(writer, "demand", "联名提议开会", place)
         running = Demand.objects.filter(place=place, state=Demand.State.OPEN)
         same = running.filter(body=body, area=area or place, topic=topic)
-        need(not same.exists(), _("这件事已经在联名了，请加到那一份上。"))
+        require(not same.exists(), _("这件事已经在联名了，请加到那一份上。"))
         hers = running.filter(signatures__person=person, signatures__first=True)
-        need(hers.count() < MOST_STARTED, _("一个人最多同时发起 %(n)s 份联名。") % {"n": MOST_STARTED})
+        require(hers.count() < MOST_STARTED, _("一个人最多同时发起 %(n)s 份联名。") % {"n": MOST_STARTED})
         demand = Demand.objects.create(thread=thread, place=place, area=area or place, body=body, topic=topic)
         _add(writer, demand, [person], of_age=of_age, first=True)
         _count(writer, demand, "demand_started")
-        idempotency.settle(key, thread.number)
+        idempotency.store_form_token_result(key, thread.number)
     return demand
 
 
 def sign(*, number: str, people: Sequence[Person], by: Viewer, now: datetime, of_age: bool = False) -> int:
     """Add signatures to a demand for a meeting, one's own or from a sheet, and return how many are new."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         demand = take(Demand, number)
         there = set(queries.signers(demand))
         new = [one for one in dict.fromkeys(people) if one not in there]
@@ -76,11 +76,11 @@ def sign(*, number: str, people: Sequence[Person], by: Viewer, now: datetime, of
 
 def withdraw(*, number: str, person: Person, by: Viewer, now: datetime) -> None:
     """Remove a signature from an open demand, notifying the signer if somebody else removed it."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         demand = take(Demand, number)
         _need_open(demand, by, [person])
         gone, _tables = demand.signatures.filter(person=person).delete()
-        need(gone, _("名单上没有这一位。"))
+        require(gone, _("名单上没有这一位。"))
         _count(writer, demand, "demand_withdrawn")
         if str(person.uuid) != by.person:
             _tell(demand, [person], "您的联名撤回了。不是您的意思，可以再签。", now)
@@ -88,11 +88,11 @@ def withdraw(*, number: str, person: Person, by: Viewer, now: datetime) -> None:
 
 def stop(*, number: str, reason: str, by: Viewer, now: datetime) -> None:
     """Stop an abusive demand and erase its topic; only the sub-district office may, as it addresses the committee."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         demand = take(Demand, number)
-        need_at(by, "office.see", demand.place.path)
+        require_permission_at(by, "office.see", demand.place.path)
         _need_open(demand, by, [])
-        demand.reason = line(reason, 200, _("请写原因。"))
+        demand.reason = clean_required_line(reason, 200, _("请写原因。"))
         # The notification quotes the topic, so it is sent before the topic is erased.
         _tell(demand, queries.signers(demand), f"街道停止了联名：{demand.reason}", now)
         demand.state, demand.topic = Demand.State.CLOSED, ""
@@ -101,39 +101,41 @@ def stop(*, number: str, reason: str, by: Viewer, now: datetime) -> None:
 
 def convene(*, number: str, by: Viewer, now: datetime) -> Meeting:
     """Return the meeting for a successful demand, creating one if none of the demanded kind exists."""
-    with writing(by=by, now=now):
+    with write_to_register(by=by, now=now):
         demand = take(Demand, number)
-        need_at(by, "meeting.call", demand.place.path)
-        need(demand.state == Demand.State.REACHED, _("联名的人数还不够。"))
+        require_permission_at(by, "meeting.call", demand.place.path)
+        require(demand.state == Demand.State.REACHED, _("联名的人数还不够。"))
         if there := queries.demanded_meetings(number, demand.body).first():
             return there
-        committee = Group.objects.filter(kind=Kind.COMMITTEE, place=demand.place, ended_on=None).first()
-        meeting = meetings.open_meeting(
+        committee = Group.objects.filter(kind=GroupKind.COMMITTEE, place=demand.place, ended_on=None).first()
+        meeting = meetings.create_meeting(
             title=demand.topic, place=demand.place, procedure=demand.procedure, convenor=committee, by=by, now=now
         )
-        meetings.add_item(number=meeting.thread.number, title=demand.topic, about=number, by=by, now=now)
+        meetings.add_agenda_item(number=meeting.thread.number, title=demand.topic, about=number, by=by, now=now)
     return meeting
 
 
-def concerned(topics: audience.Topics) -> Iterator[audience.Recipient]:
+def concerned(topics: audience.AgendaTopics) -> Iterator[audience.Recipient]:
     """Yield the signers of the demands on a meeting's agenda, who are notified of its date and result."""
     for demand in Demand.objects.filter(thread__number__in=topics.numbers):
-        yield from (audience.Recipient(direct.to_person(one)) for one in queries.signers(demand))
+        yield from (audience.Recipient(direct.build_person_addressee(one)) for one in queries.signers(demand))
 
 
 def _need_open(demand: Demand, by: Viewer, people: Sequence[Person]) -> None:
     if any(str(one.uuid) != by.person for one in people):
-        need_at(by, "voice.record", demand.place.path)
-    need(demand.state == Demand.State.OPEN, _("这份联名已经结束，不能再改。"))
+        require_permission_at(by, "voice.record", demand.place.path)
+    require(demand.state == Demand.State.OPEN, _("这份联名已经结束，不能再改。"))
 
 
-def _add(writer: Writer, demand: Demand, people: Sequence[Person], *, of_age: bool, first: bool = False) -> None:
+def _add(
+    writer: RegisterWriter, demand: Demand, people: Sequence[Person], *, of_age: bool, first: bool = False
+) -> None:
     _need_open(demand, writer.by, people)
-    day = local_day(writer.now)
+    day = to_local_date(writer.now)
     members = queries.representatives(demand.place, day)
     for person in people:
-        need_voter(person, path=demand.area.path, age=ADULT, day=day, of_age=of_age)
-        need(
+        require_eligible_voter(person, path=demand.area.path, age=ADULT, day=day, of_age=of_age)
+        require(
             demand.body != Demand.Body.DELEGATES or any(one.is_same_person(person.pk, person.name) for one in members),
             _("%(name)s 不是登记的代表，不能提议开代表会议；可以提议开居民（村民）会议。") % {"name": person.name},
         )
@@ -142,8 +144,8 @@ def _add(writer: Writer, demand: Demand, people: Sequence[Person], *, of_age: bo
     )
 
 
-def _count(writer: Writer, demand: Demand, verb: str) -> None:
-    day = local_day(writer.now)
+def _count(writer: RegisterWriter, demand: Demand, verb: str) -> None:
+    day = to_local_date(writer.now)
     demand.counts = [asdict(one) for one in queries.support(demand, day)]
     # A demand that has lost its last signature is closed, and its topic erased.
     if not demand.signatures.exists():
@@ -157,6 +159,6 @@ def _count(writer: Writer, demand: Demand, verb: str) -> None:
 
 
 def _tell(demand: Demand, people: Iterable[Person], news: str, now: datetime) -> None:
-    text = f"提议开会商量“{audience.brief(demand.topic)}”：{news}"
-    recipients = [audience.Recipient(direct.to_person(one)) for one in people]
-    audience.tell(recipients, about=demand.thread.number, text=text, now=now)
+    text = f"提议开会商量“{audience.shorten_title(demand.topic)}”：{news}"
+    recipients = [audience.Recipient(direct.build_person_addressee(one)) for one in people]
+    audience.notify_recipients(recipients, about=demand.thread.number, text=text, now=now)

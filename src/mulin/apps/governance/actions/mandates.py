@@ -16,32 +16,32 @@ from mulin.core.events import ResolutionRevoked
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings import queries
 from mulin.core.meetings.actions import conditions
-from mulin.core.meetings.actions.calling import line
+from mulin.core.meetings.actions.calling import clean_required_line
 from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.rules.powers import delegable
+from mulin.core.meetings.rules.powers import list_delegable_subjects
 from mulin.core.places.models import Place
-from mulin.core.places.permission import need_at
+from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
-from mulin.core.records.numbering import parse
-from mulin.core.records.writing import lines_of, writing
-from mulin.core.refusals import need
+from mulin.core.records.numbering import parse_register_number
+from mulin.core.records.writing import load_thread_entries, write_to_register
+from mulin.core.refusals import require
 
 _NUMBER = re.compile(r"[A-Za-z0-9]+-\d{4}-\d+-\w", re.ASCII)
 
 
 def _ground(text: str, place: Place, starts_on: date) -> str:
     """Validate a mandate's source: free text for a paper record, or a resolution of this community's assembly."""
-    written = _NUMBER.search(typed.plain(text))
+    written = _NUMBER.search(typed.normalize_input(text))
     if written is None:
-        return line(text, 120, _("请写授权记在哪里。"))
-    number = parse(written[0])
+        return clean_required_line(text, 120, _("请写授权记在哪里。"))
+    number = parse_register_number(written[0])
     thread = Thread.objects.filter(number=number, kind="resolution").exclude(state="revoked").first()
     assemblies = Meeting.objects.filter(place=place, kind=Meeting.Kind.ASSEMBLY, starts_at__date__lte=starts_on)
-    need(
-        thread and assemblies.filter(thread__number=lines_of(thread)[0].payload["meeting"]).exists(),
+    require(
+        thread and assemblies.filter(thread__number=load_thread_entries(thread)[0].payload["meeting"]).exists(),
         _("%(number)s 不是本地居民（村民）会议到那天已经通过的有效决议。") % {"number": number},
     )
     return number
@@ -59,11 +59,11 @@ def grant(
     key: str = "",
 ) -> Mandate:
     """Record a mandate that an assembly has given to the representatives."""
-    need_at(by, "meeting.call", place.path)
-    need(subjects and set(subjects) <= set(delegable(place.kind)), _("请选是哪一类事。"))
-    need(starts_on <= local_day(now), _("授权的日子不能在将来。"))
+    require_permission_at(by, "meeting.call", place.path)
+    require(subjects and set(subjects) <= set(list_delegable_subjects(place.kind)), _("请选是哪一类事。"))
+    require(starts_on <= to_local_date(now), _("授权的日子不能在将来。"))
     latest = (starts_on.year + rules.TERM_YEARS, starts_on.month, starts_on.day)
-    need(starts_on <= ends_on and ends_on.timetuple()[:3] <= latest, _("结束要在授权以后，最长五年。"))
+    require(starts_on <= ends_on and ends_on.timetuple()[:3] <= latest, _("结束要在授权以后，最长五年。"))
     mandate = Mandate(
         place=place,
         subjects=sorted(subjects),
@@ -71,23 +71,23 @@ def grant(
         starts_on=starts_on,
         ends_on=ends_on,
     )
-    with writing(by=by, now=now) as writer:
-        if (earlier := idempotency.claim(key, now=now)) is not None:
+    with write_to_register(by=by, now=now) as writer:
+        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return registering.take(Mandate, earlier)
         mandate.thread = registering.open_thread(writer, "mandate", "给代表会议的授权", place)
         registering.record(writer, mandate, "mandate_given", "open")
         _refresh(place, by, now)
-        idempotency.settle(key, mandate.thread.number)
+        idempotency.store_form_token_result(key, mandate.thread.number)
     return mandate
 
 
 def end(*, number: str, reason: str, by: Viewer, now: datetime) -> None:
     """End a mandate, removing it from agenda items that are still undecided."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         mandate = registering.take(Mandate, number)
-        need_at(by, "meeting.call", mandate.place.path)
+        require_permission_at(by, "meeting.call", mandate.place.path)
         if not mandate.ended_why:
-            mandate.ended_why = line(reason, 200, _("请写原因。"))
+            mandate.ended_why = clean_required_line(reason, 200, _("请写原因。"))
             registering.record(writer, mandate, "mandate_ended", "closed")
             _refresh(mandate.place, by, now)
 
@@ -101,7 +101,7 @@ def on_revoked(event: ResolutionRevoked) -> None:
 def _covering(meeting: Meeting, subject: str, now: datetime) -> Mandate | None:
     if meeting.kind != Meeting.Kind.DELEGATES:
         return None
-    day = local_day(meeting.starts_at or now)
+    day = to_local_date(meeting.starts_at or now)
     rows = Mandate.objects.filter(place=meeting.place, ended_why="", starts_on__lte=day, ends_on__gte=day)
     return next((one for one in rows.order_by("-ends_on", "pk") if subject in one.subjects), None)
 
@@ -118,10 +118,10 @@ def classify(
     key: str = "",
 ) -> None:
     """Set an agenda item's subject and the party organisation's prior discussion, attaching any valid mandate."""
-    with writing(by=by, now=now):
+    with write_to_register(by=by, now=now):
         with meeting_transaction(number, by=by, now=now) as held:
             mandate = _covering(held.meeting, subject, now)
-        conditions.classify(
+        conditions.classify_agenda_item(
             number=number,
             order=order,
             subject=subject,
@@ -138,8 +138,8 @@ def classify(
 def _refresh(place: Place, by: Viewer, now: datetime) -> None:
     """Look up the mandate again for every undecided agenda item of the representatives' meetings."""
     meetings = Meeting.objects.filter(place=place, kind=Meeting.Kind.DELEGATES).order_by("pk")
-    for meeting in meetings.exclude(state__in=[*queries.OVER, Meeting.State.CANCELLED]):
-        for order, item in queries.state(meeting).items.items():
+    for meeting in meetings.exclude(state__in=[*queries.HELD_STATES, Meeting.State.CANCELLED]):
+        for order, item in queries.load_meeting_state(meeting).items.items():
             mandate = _covering(meeting, item.subject, now)
             if not item.disposition and item.mandate != (mandate.thread.number if mandate else ""):
                 classify(

@@ -10,17 +10,17 @@ from django.utils.translation import gettext as _
 from mulin.apps.governance.actions.registering import open_thread, record
 from mulin.apps.governance.models import Rating, Review
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.actions import end_office, leave
-from mulin.core.groups.models import Group, Kind, Membership, Office
-from mulin.core.groups.serving import Member
+from mulin.core.groups.actions import end_group_membership, end_office
+from mulin.core.groups.models import Group, GroupKind, Membership, Office
+from mulin.core.groups.serving import ServingMember
 from mulin.core.meetings import audience, rules
-from mulin.core.meetings.actions.eligibility import need_supervisor_in_chair
+from mulin.core.meetings.actions.eligibility import require_supervisor_in_chair
 from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
 from mulin.core.meetings.models import Capacity, Listed
 from mulin.core.notifications import direct
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal, require
 
 Votes = tuple[int, int, int]  # fit, fair, unfit
 
@@ -37,15 +37,15 @@ def rate(
         if held.is_replay:
             return
         meeting = held.meeting
-        day = local_day(meeting.starts_at or now)
+        day = to_local_date(meeting.starts_at or now)
         review = _review(held, day)
-        need(set(votes) == set(meeting.roll.filter(capacity=Capacity.COMMITTEE)), _("每一位成员都要评。"))
+        require(set(votes) == set(meeting.roll.filter(capacity=Capacity.COMMITTEE)), _("每一位成员都要评。"))
         recorder = Person.objects.filter(uuid=by.person).values_list("pk", flat=True).first() if by.person else None
         review.ratings.all().delete()
         for line, (fit, fair, unfit) in votes.items():
-            member, facts = Member(line.person, line.name), {"name": line.name, "n": review.present}
-            need(not member.is_same_person(recorder, by.name), _("被评议的人不能记票，请街道或者另一位同事来记。"))
-            need(
+            member, facts = ServingMember(line.person, line.name), {"name": line.name, "n": review.present}
+            require(not member.is_same_person(recorder, by.name), _("被评议的人不能记票，请街道或者另一位同事来记。"))
+            require(
                 0 < fit + fair + unfit <= review.present,
                 _("%(name)s 的票加起来要在 1 到 %(n)s 之间，请重新清点。") % facts,
             )
@@ -57,8 +57,8 @@ def rate(
             if rating.dismissed:
                 _dismiss(review, member, day, now)
         record(held.writer, review, "committee_rated", "closed")
-        rated = [audience.Recipient(direct.to_person(line.person)) for line in votes if line.person]
-        audience.tell(rated, about=review.thread.number, text="对您的民主评议结果公布了。", now=now)
+        rated = [audience.Recipient(direct.build_person_addressee(line.person)) for line in votes if line.person]
+        audience.notify_recipients(rated, about=review.thread.number, text="对您的民主评议结果公布了。", now=now)
 
 
 def _review(held: MeetingTransaction, day: date) -> Review:
@@ -67,25 +67,25 @@ def _review(held: MeetingTransaction, day: date) -> Review:
     if state.procedure is None or not state.procedure.supervisor_chairs or state.opened_at is None:
         raise Refusal(_("民主评议的会开起来以后，才能记票。"))
     later = Review.objects.filter(place=meeting.place, meeting__starts_at__gt=meeting.starts_at)
-    need(not later.exists(), _("后来又评议过，这一次不能再记、再改。"))
+    require(not later.exists(), _("后来又评议过，这一次不能再记、再改。"))
     if review := Review.objects.filter(meeting=meeting).first():
         final = state.confirmed_at or review.ratings.filter(dismissed=True).exists()
-        need(not final, _("纪要已经确认，或者已有职务终止，票数不能再改。"))
+        require(not final, _("纪要已经确认，或者已有职务终止，票数不能再改。"))
         return review
-    need_supervisor_in_chair(state, day)
+    require_supervisor_in_chair(state, day)
     # Closing signs everybody out, so votes typed in afterwards are measured at the moment before.
     at = max(state.opened_at, state.closed_at - timedelta(microseconds=1)) if state.closed_at else held.writer.now
-    lost = rules.lost_words(state.procedure, state, at)
-    need(not lost, lost)
+    lost = rules.describe_missing_quorum(state.procedure, state, at)
+    require(not lost, lost)
     return Review.objects.create(
         thread=open_thread(held.writer, "rating", "民主评议结果", meeting.place),
         place=meeting.place,
         meeting=meeting,
-        present=rules.quorum_at(state.procedure, state, at).counted,
+        present=rules.compute_headcount_at(state.procedure, state, at).counted,
     )
 
 
-def _unfit_before(review: Review, member: Member) -> bool:
+def _unfit_before(review: Review, member: ServingMember) -> bool:
     earlier = (
         Review.objects.filter(place=review.place).exclude(pk=review.pk).order_by("meeting__starts_at", "pk").last()
     )
@@ -93,16 +93,20 @@ def _unfit_before(review: Review, member: Member) -> bool:
     return any(member.is_same_person(one.person_id, one.name) and one.grade == "unfit" for one in ratings)
 
 
-def _dismiss(review: Review, member: Member, day: date, now: datetime) -> None:
+def _dismiss(review: Review, member: ServingMember, day: date, now: datetime) -> None:
     """End a member's committee offices and membership, and notify the sub-district office of the vacancy."""
-    where = {"group__kind": Kind.COMMITTEE, "group__place_path__startswith": review.place.path, "starts_on__lte": day}
+    where = {
+        "group__kind": GroupKind.COMMITTEE,
+        "group__place_path__startswith": review.place.path,
+        "starts_on__lte": day,
+    }
     for office in Office.objects.filter(**where).exclude(ends_on__lte=day):
         if member.is_same_person(office.person_id, office.holder_name):
             end_office(office=office, on=max(day, office.starts_on + timedelta(days=1)), by=SYSTEM, now=now)
     for row in Membership.objects.filter(**where, ends_on=None):
         if member.is_same_person(row.person_id, row.person.name):
-            leave(group=row.group, person=row.person, on=day, by=SYSTEM, now=now)
-    offices = Group.objects.filter(kind=Kind.OFFICE, ended_on=None)
-    recipients = [audience.Recipient(direct.to_unit(one, review.place.path)) for one in offices]
+            end_group_membership(group=row.group, person=row.person, on=day, by=SYSTEM, now=now)
+    offices = Group.objects.filter(kind=GroupKind.OFFICE, ended_on=None)
+    recipients = [audience.Recipient(direct.build_unit_addressee(one, review.place.path)) for one in offices]
     text = f"{review.place.name}有一位居（村）委会成员连续两次被评议不称职，职务终止。"
-    audience.tell(recipients, about=review.thread.number, text=text, now=now)
+    audience.notify_recipients(recipients, about=review.thread.number, text=text, now=now)

@@ -21,22 +21,22 @@ from mulin.apps.governance.models import Demand, Registered
 from mulin.core import gate
 from mulin.core.exports import NOBODY
 from mulin.core.laws import Provision
-from mulin.core.meetings.views.history import Heading, build_history
+from mulin.core.meetings.views.history import Heading, build_thread_timeline
 from mulin.core.pages import Request
 from mulin.core.places.models import Place
-from mulin.core.places.queries import communities
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import list_communities
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import (
+    ActionSubject,
     Cell,
     ChoiceFilter,
     Column,
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
     SearchFilter,
-    Subject,
     build_due_cell,
     serve_list,
     serve_record,
@@ -76,9 +76,9 @@ def link_community(place: Place) -> Link:
     return Link(place.title, reverse("governance:community", args=[place.code]))
 
 
-def build_subject(place: Place, provisions: Sequence[Provision] = ()) -> Subject:
+def build_subject(place: Place, provisions: Sequence[Provision] = ()) -> ActionSubject:
     """Return a community's self-government page as the subject of an action page."""
-    return Subject(
+    return ActionSubject(
         title=place.title,
         url=link_community(place).href,
         number=place.title,
@@ -99,7 +99,7 @@ def build_record(
         parent=link_community(row.place),
         template=f"governance/{name}_record.html",
         facts=f"governance/{name}_facts.html",
-        context=lambda: {**context, "history": build_history(row.thread, HEADINGS)},
+        context=lambda: {**context, "history": build_thread_timeline(row.thread, HEADINGS)},
         default_post=default_post,
     )
 
@@ -158,7 +158,7 @@ def _list_demands(rows: QuerySet[Demand]) -> dict[str, Any]:
             Column(_("签名数"), _build_support_cell),
             Column(_("会议类别"), lambda row: row.get_body_display(), sort="body"),
             Column(_("社区"), lambda row: row.place.title, sort="place__path"),
-            Column(_("发起日期"), lambda row: local_day(row.thread.opened_at), sort="thread__opened_at"),
+            Column(_("发起日期"), lambda row: to_local_date(row.thread.opened_at), sort="thread__opened_at"),
         ],
     }
 
@@ -167,8 +167,10 @@ def serve_overview(request: Request) -> HttpResponse:
     """List the regular meetings of the viewer's communities, or with `?list=demands` their demands."""
     viewer = request.viewer
     paths = {grant.path for grant in viewer.grants if grant.verb in VERBS}
-    places = gate.visible(communities(), viewer, "list").filter(reduce(or_, (Q(path__startswith=one) for one in paths)))
-    demands = gate.visible(Demand.objects.filter(place__in=places).exclude(topic="", reason=""), viewer, "list")
+    places = gate.filter_visible(list_communities(), viewer, "list").filter(
+        reduce(or_, (Q(path__startswith=one) for one in paths))
+    )
+    demands = gate.filter_visible(Demand.objects.filter(place__in=places).exclude(topic="", reason=""), viewer, "list")
     parts = (
         _list_demands(demands) if request.GET.get("list") == "demands" else _list_regular(places, timezone.localdate())
     )
@@ -178,7 +180,7 @@ def serve_overview(request: Request) -> HttpResponse:
         parts["filters"].append(ChoiceFilter("place", _("社区"), choices, "place__path"))
     listing = Listing(
         title=TITLE,
-        views=[ListView(_("例会")), ListView(_("联名"), "?list=demands", demands.count())],
+        views=[ListTab(_("例会")), ListTab(_("联名"), "?list=demands", demands.count())],
         primary=_link_start(own) if own and viewer.can("voice.record", own.path) else "",
         links=[Link(_("授权与评议"), link_community(own).href, "scale")] if own else [],
         export=Export(NOBODY),

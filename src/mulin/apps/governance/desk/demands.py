@@ -22,10 +22,10 @@ from mulin.core import gate
 from mulin.core.access import person_lookup
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.eligibility import AgeUnclear
-from mulin.core.meetings.rules.pasting import name_and_door
+from mulin.core.meetings.rules.pasting import extract_name_and_door
 from mulin.core.pages import Request
 from mulin.core.people.models import Person
-from mulin.core.refusals import Refusal, need
+from mulin.core.refusals import Refusal, require
 from mulin.core.workbench import Action, Link, build_due_cell, serve_record
 
 VERBS = {"sheet": "voice.record", "strike": "voice.record", "stop": "office.see", "convene": "meeting.call"}
@@ -45,18 +45,24 @@ def find_herself(viewer: Viewer) -> Person:
     """Return the viewer's own resident record, or raise 404 if there is none."""
     if not viewer.person:
         raise Http404
-    return gate.get(Person.objects.all(), viewer, "read", uuid=viewer.person)
+    return gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=viewer.person)
 
 
 def _read_sheet(text: str, viewer: Viewer) -> list[Person]:
     """Return the people on a typed signature sheet, or refuse the whole sheet, naming every unclear line."""
     people, doubts = [], []
-    for line in filter(None, (one if person_lookup.by_card(one) else name_and_door(one) for one in text.splitlines())):
+    for line in filter(
+        None,
+        (
+            one if person_lookup.find_scanned_or_typed_card(one) else extract_name_and_door(one)
+            for one in text.splitlines()
+        ),
+    ):
         try:
-            people.append(person_lookup.meant(line, viewer))
+            people.append(person_lookup.get_person_by_typed_text(line, viewer))
         except Refusal as doubt:
             doubts.append(_("%(line)s：%(why)s") % {"line": line, "why": doubt})
-    need(not doubts, " ".join(doubts))
+    require(not doubts, " ".join(doubts))
     return people
 
 
@@ -106,7 +112,7 @@ def _build_staff_actions(request: Request, row: Demand) -> dict[str, Action]:
         ),
         "strike": Action(
             _("代本人撤回签名"),
-            lambda form: demands.withdraw(person=person_lookup.named(form, "who", by), **how),
+            lambda form: demands.withdraw(person=person_lookup.resolve_person_field(form, "who", by), **how),
             WhoForm,
             offered=is_open,
             note=_("联名人数会重新计算。"),

@@ -13,45 +13,45 @@ from mulin.apps.governance.desk.access import wants_staff_page
 from mulin.apps.governance.desk.communities import serve_overview, show_community
 from mulin.apps.governance.models import Demand, Mandate, Review
 from mulin.core import gate
-from mulin.core.groups.models import Group, Kind
-from mulin.core.pages import Request, page
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
-from mulin.core.places.queries import communities
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import list_communities
+from mulin.core.records.days import to_local_date
 
 
 def community_of(request: Request, code: str) -> Place:
     """Return the community or village with this code."""
-    return gate.get(communities(), request.viewer, "read", code=code)
+    return gate.get_visible_or_404(list_communities(), request.viewer, "read", code=code)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def overview(request: Request) -> HttpResponse:
     """List every community with the statutory meetings that are due."""
     if wants_staff_page(request):
         return serve_overview(request)
-    today = local_day(timezone.now())
-    rows = list(queries.regular(gate.visible(communities(), request.viewer, "list"), today))
+    today = to_local_date(timezone.now())
+    rows = list(queries.regular(gate.filter_visible(list_communities(), request.viewer, "list"), today))
     return render(request, "governance/overview.html", {"rows": rows, "today": today})
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def community(request: Request, code: str) -> HttpResponse:
     """Show one community's demands, regular meetings, mandates and appraisals."""
-    place, viewer, today = community_of(request, code), request.viewer, local_day(timezone.now())
+    place, viewer, today = community_of(request, code), request.viewer, to_local_date(timezone.now())
     demands, mandates, reviews = (
-        gate.visible(model.objects.filter(place=place), viewer, "list").select_related("thread").order_by("-pk")
+        gate.filter_visible(model.objects.filter(place=place), viewer, "list").select_related("thread").order_by("-pk")
         for model in (Demand, Mandate, Review)
     )
-    bodies = Group.objects.filter(place=place, kind__in=[Kind.SUPERVISORS, Kind.DELEGATES], ended_on=None)
+    bodies = Group.objects.filter(place=place, kind__in=[GroupKind.SUPERVISORS, GroupKind.DELEGATES], ended_on=None)
     context = {
         "place": place,
         "today": today,
-        "regular": dict(queries.regular(communities().filter(pk=place.pk), today))[place],
+        "regular": dict(queries.regular(list_communities().filter(pk=place.pk), today))[place],
         "page": Paginator(demands.filter(~Q(topic="") | ~Q(reason="")), 10).get_page(request.GET.get("page")),
         "mandates": mandates,
         "reviews": reviews,
-        "bodies": {one.kind: one for one in gate.visible(bodies, viewer, "list")},
+        "bodies": {one.kind: one for one in gate.filter_visible(bodies, viewer, "list")},
         "may_start": not viewer.ref or viewer.person or viewer.can("voice.record", place.path),
     }
     if wants_staff_page(request, place):

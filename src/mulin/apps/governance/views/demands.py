@@ -22,22 +22,22 @@ from mulin.apps.governance.views.communities import community_of
 from mulin.core import gate
 from mulin.core.access import person_lookup
 from mulin.core.exports import NOBODY
-from mulin.core.meetings.queries.procedures import procedure_on
-from mulin.core.meetings.rules.wording import figures
-from mulin.core.pages import Request, page
-from mulin.core.pdf_response import as_pdf
-from mulin.core.records.days import local_day
-from mulin.core.submit import status, submit
+from mulin.core.meetings.queries.procedures import get_procedure_in_force
+from mulin.core.meetings.rules.wording import list_procedure_figures
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.pdf_response import render_pdf_response
+from mulin.core.records.days import to_local_date
+from mulin.core.submit import get_form_status_code, refusal_as_form_error
 from mulin.core.workbench import Action, serve_action
 
 
 def _demand_of(request: Request, number: str) -> Demand:
-    return gate.get(
+    return gate.get_visible_or_404(
         Demand.objects.select_related("thread", "place", "area"), request.viewer, "read", thread__number=number
     )
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def start(request: Request, code: str) -> HttpResponse:
     """Show and process the form that starts a demand for a meeting."""
     place, by = community_of(request, code), request.viewer
@@ -48,7 +48,7 @@ def start(request: Request, code: str) -> HttpResponse:
     def begin(form: DemandForm) -> str:
         data = {name: value for name, value in form.cleaned_data.items() if name != "who"}
         with asking_for_age(form):
-            person = herself or person_lookup.named(form, "who", by)
+            person = herself or person_lookup.resolve_person_field(form, "who", by)
             made = demands.start(place=place, person=person, by=by, now=timezone.now(), **data)
         return reverse("governance:demand", args=[made.thread.number])
 
@@ -57,24 +57,26 @@ def start(request: Request, code: str) -> HttpResponse:
         return serve_action(request, build_subject(place), Action(_("登记联名"), begin, build_form, note=note))
     form = build_form(request.POST or None)
     if form.is_valid():
-        with submit(form):
+        with refusal_as_form_error(form):
             return redirect(begin(form))
-    return render(request, "governance/start.html", {"place": place, "form": form}, status=status(request))
+    return render(
+        request, "governance/start.html", {"place": place, "form": form}, status=get_form_status_code(request)
+    )
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def demand(request: Request, number: str) -> HttpResponse:
     """Show how many have signed a demand and how many more are needed, and let a resident sign or withdraw."""
     row, by, what = _demand_of(request, number), request.viewer, request.POST.get("do", "")
-    signatures = gate.visible(row.signatures.all(), by, "list").select_related("person__place").order_by("pk")
+    signatures = gate.filter_visible(row.signatures.all(), by, "list").select_related("person__place").order_by("pk")
     people = list(dict.fromkeys(one.person for one in signatures if one.person))
-    procedure = procedure_on(row.procedure, local_day(row.thread.changed_at), row.place.path)
+    procedure = get_procedure_in_force(row.procedure, to_local_date(row.thread.changed_at), row.place.path)
     signed = any(str(one.uuid) == by.person for one in people)
     context = {
         "demand": row,
         "signed": signed,
         "meeting": queries.demanded_meetings(number, row.body).select_related("thread").first(),
-        "figures": [one for one in figures(procedure) if one.name.startswith("demand_")],
+        "figures": [one for one in list_procedure_figures(procedure) if one.name.startswith("demand_")],
         "provisions": rules.DEMANDS,
     }
     own = build_own_actions(row, by, signed=signed)
@@ -84,21 +86,21 @@ def demand(request: Request, number: str) -> HttpResponse:
         raise Http404
     forms = {name: one.form(request.POST) if name == what else one.form() for name, one in own.items()}
     if what and forms[what].is_valid():
-        with submit(forms[what]):
+        with refusal_as_form_error(forms[what]):
             own[what].run(forms[what])
             messages.success(request, _("记下了。"))
             return redirect("governance:demand", number)
     context |= {"forms": forms, "refused": forms.get(what)}
-    return render(request, "governance/demand.html", context, status=status(request))
+    return render(request, "governance/demand.html", context, status=get_form_status_code(request))
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def sheet(request: Request, number: str) -> HttpResponse:
     """Return a demand's blank signature sheet as PDF."""
     row, link = _demand_of(request, number), request.build_absolute_uri(reverse("governance:demand", args=[number]))
-    return as_pdf(
+    return render_pdf_response(
         "record",
-        paper.signatures(row, local_day(timezone.now()), link),
+        paper.signatures(row, to_local_date(timezone.now()), link),
         file=number,
         place_path=row.place.path,
         discloses=NOBODY,

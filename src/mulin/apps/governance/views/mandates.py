@@ -18,19 +18,19 @@ from mulin.apps.governance.models import Mandate
 from mulin.apps.governance.views.communities import community_of
 from mulin.core import gate
 from mulin.core.meetings import queries
-from mulin.core.meetings.rules.powers import subject_of
-from mulin.core.meetings.views.asked import kept
-from mulin.core.meetings.views.record import build_subject
-from mulin.core.pages import Request, page
-from mulin.core.places.permission import need_at
+from mulin.core.meetings.rules.powers import get_item_subject
+from mulin.core.meetings.views.asked import get_managed_meeting_or_404
+from mulin.core.meetings.views.record import build_meeting_subject
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.permission import require_permission_at
 from mulin.core.workbench import Action, serve_action, serve_record
 
 
-@page(verb="meeting.call", post=True)
+@declare_page_access(verb="meeting.call", post=True)
 def grant(request: Request, code: str) -> HttpResponse:
     """Show and process the form that records a mandate to the representatives."""
     place = community_of(request, code)
-    need_at(request.viewer, "meeting.call", place.path)
+    require_permission_at(request.viewer, "meeting.call", place.path)
     action = Action(
         _("登记授权"),
         lambda form: mandates.grant(place=place, by=request.viewer, now=timezone.now(), **form.cleaned_data),
@@ -40,11 +40,11 @@ def grant(request: Request, code: str) -> HttpResponse:
     return serve_action(request, communities.build_subject(place, rules.MANDATES[place.kind]), action)
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def mandate(request: Request, number: str) -> HttpResponse:
     """Show one mandate; staff who call meetings in its place can end it."""
     by = request.viewer
-    row = gate.get(Mandate.objects.select_related("thread", "place"), by, "read", thread__number=number)
+    row = gate.get_visible_or_404(Mandate.objects.select_related("thread", "place"), by, "read", thread__number=number)
     context = {"mandate": row, "provisions": rules.MANDATES[row.place.kind]}
     if not wants_staff_page(request, row.place):
         if request.method == "POST":
@@ -64,15 +64,19 @@ def mandate(request: Request, number: str) -> HttpResponse:
     return serve_record(request, record, found, links=[link_public_page(request)])
 
 
-@page(verb="meeting.call", post=True)
+@declare_page_access(verb="meeting.call", post=True)
 def item(request: Request, number: str, order: int) -> HttpResponse:
     """Show and process the form for an agenda item's subject and prior party discussion."""
-    meeting, by = kept(request, number), request.viewer
-    state = queries.state(meeting)
+    meeting, by = get_managed_meeting_or_404(request, number), request.viewer
+    state = queries.load_meeting_state(meeting)
     if order not in state.items or state.procedure is None:
         raise Http404
     one = state.items[order]
-    initial = {"subject": subject_of(state.procedure, one), "party_on": one.party_on, "party_record": one.party_record}
+    initial = {
+        "subject": get_item_subject(state.procedure, one),
+        "party_on": one.party_on,
+        "party_record": one.party_record,
+    }
     action = Action(
         _("议题分类"),
         lambda form: mandates.classify(number=number, order=order, by=by, now=timezone.now(), **form.cleaned_data),
@@ -82,4 +86,6 @@ def item(request: Request, number: str, order: int) -> HttpResponse:
         intro="governance/item_intro.html",
     )
     context = {"item": one, "provisions": rules.MANDATES.get(meeting.place.kind)}
-    return serve_action(request, build_subject(meeting, lambda: context, facts="governance/meeting_facts.html"), action)
+    return serve_action(
+        request, build_meeting_subject(meeting, lambda: context, facts="governance/meeting_facts.html"), action
+    )

@@ -20,26 +20,26 @@ from mulin.apps.governance.forms import VotesForm
 from mulin.apps.governance.models import Rating, Review
 from mulin.core import gate
 from mulin.core.exports import NOBODY
-from mulin.core.groups.serving import Member
+from mulin.core.groups.serving import ServingMember
 from mulin.core.meetings.models import Capacity, Listed, Meeting
-from mulin.core.meetings.views.asked import kept
-from mulin.core.meetings.views.record import build_subject
-from mulin.core.pages import Request, page
-from mulin.core.pdf_response import as_pdf
-from mulin.core.records.days import local_day
+from mulin.core.meetings.views.asked import get_managed_meeting_or_404
+from mulin.core.meetings.views.record import build_meeting_subject
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.pdf_response import render_pdf_response
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, Link, serve_action, serve_record
 
 
 def _members(request: Request, meeting: Meeting) -> list[Listed]:
     lines = meeting.roll.filter(capacity=Capacity.COMMITTEE).select_related("person").order_by("pk")
-    return list(gate.visible(lines, request.viewer, "list"))
+    return list(gate.filter_visible(lines, request.viewer, "list"))
 
 
 def _read_recorded_votes(meeting: Meeting, members: list[Listed]) -> dict[str, int]:
     """Return the recorded votes by form field. The list may have changed since; namesakes keep their order."""
     ratings, votes = list(Rating.objects.filter(review__meeting=meeting)), {}
     for line in members:
-        member = Member(line.person, line.name)
+        member = ServingMember(line.person, line.name)
         if hers := next((one for one in ratings if member.is_same_person(one.person_id, one.name)), None):
             ratings.remove(hers)
             votes.update({f"{line.uuid}-{grade}": getattr(hers, grade) for grade in rules.GRADES})
@@ -48,13 +48,13 @@ def _read_recorded_votes(meeting: Meeting, members: list[Listed]) -> dict[str, i
 
 def _review_of(request: Request, number: str) -> Review:
     rows = Review.objects.select_related("thread", "place", "meeting__thread")
-    return gate.get(rows, request.viewer, "read", thread__number=number)
+    return gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
 
 
-@page(verb="meeting.call", post=True)
+@declare_page_access(verb="meeting.call", post=True)
 def rate(request: Request, number: str) -> HttpResponse:
     """Show and process the form for entering or correcting a committee appraisal's votes."""
-    meeting = kept(request, number)
+    meeting = get_managed_meeting_or_404(request, number)
     members = _members(request, meeting)
     initial = _read_recorded_votes(meeting, members)
     if not members and request.method != "POST":
@@ -76,7 +76,7 @@ def rate(request: Request, number: str) -> HttpResponse:
         except reviews.EndsOffice:
             form.fields["confirmed"].widget = forms.CheckboxInput()
             raise
-        review = gate.get(Review.objects.all(), by, "read", meeting=meeting)
+        review = gate.get_visible_or_404(Review.objects.all(), by, "read", meeting=meeting)
         return reverse("governance:rating", args=[review.thread.number])
 
     action = Action(
@@ -88,20 +88,22 @@ def rate(request: Request, number: str) -> HttpResponse:
         fields="governance/rate_fields.html",
     )
     context = {"provisions": rules.APPRAISALS.get(meeting.place.kind)}
-    return serve_action(request, build_subject(meeting, lambda: context, facts="governance/meeting_facts.html"), action)
+    return serve_action(
+        request, build_meeting_subject(meeting, lambda: context, facts="governance/meeting_facts.html"), action
+    )
 
 
-@page(verb="meeting.call")
+@declare_page_access(verb="meeting.call")
 def ballot(request: Request, number: str) -> HttpResponse:
     """Return the committee appraisal ballot as PDF, to be printed once per voter."""
-    meeting = kept(request, number)
+    meeting = get_managed_meeting_or_404(request, number)
     if not (names := [line.name for line in _members(request, meeting)]):
         raise Http404
-    made = paper.ballot(meeting, names, local_day(timezone.now()))
-    return as_pdf("record", made, file=f"{number}-ballot", place_path=meeting.place_path, discloses=NOBODY)
+    made = paper.ballot(meeting, names, to_local_date(timezone.now()))
+    return render_pdf_response("record", made, file=f"{number}-ballot", place_path=meeting.place_path, discloses=NOBODY)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def result(request: Request, number: str) -> HttpResponse:
     """Show each committee member's appraisal votes and grade."""
     review = _review_of(request, number)
@@ -110,7 +112,7 @@ def result(request: Request, number: str) -> HttpResponse:
         return render(request, "governance/rating.html", context)
     printing = Link(_("打印结果"), reverse("governance:rating_pdf", args=[number]), "printer")
     links = [link_public_page(request)]
-    if gate.may(request.viewer, "keep", review.meeting):
+    if gate.has_permission(request.viewer, "keep", review.meeting):
         meeting = review.meeting.thread.number
         links.append(Link(_("会议详情"), reverse("meetings:keep", args=[meeting]), "calendar-days"))
         links.append(Link(_("更正票数"), reverse("governance:rate", args=[meeting]), "pencil-line"))
@@ -118,9 +120,9 @@ def result(request: Request, number: str) -> HttpResponse:
     return serve_record(request, record, next_step=printing, links=links)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def result_pdf(request: Request, number: str) -> HttpResponse:
     """Return a committee appraisal's result as PDF for the notice board."""
     review, link = _review_of(request, number), request.build_absolute_uri(reverse("governance:rating", args=[number]))
-    made = paper.result(review, local_day(timezone.now()), link)
-    return as_pdf("record", made, file=number, place_path=review.place.path, discloses=NOBODY)
+    made = paper.result(review, to_local_date(timezone.now()), link)
+    return render_pdf_response("record", made, file=number, place_path=review.place.path, discloses=NOBODY)

@@ -17,8 +17,8 @@ from mulin.apps.mediation.models import Case, Party
 from mulin.apps.mediation.policies import VERB
 from mulin.core.exports import NOBODY
 from mulin.core.pages import Request
-from mulin.core.places.list_filters import build_level_filters
-from mulin.core.records.days import local_day
+from mulin.core.places.list_filters import build_exact_place_filters
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,
@@ -27,7 +27,7 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
     build_due_cell,
     serve_list,
@@ -77,14 +77,14 @@ def list_cases(request: Request) -> HttpResponse:
         title=TITLE,
         rows=rows,
         views=[
-            ListView(_("全部")),
-            *(ListView(label, f"?show={name}", narrow(rows, [name]).count()) for name, label in SHOWN.items()),
+            ListTab(_("全部")),
+            *(ListTab(label, f"?show={name}", narrow(rows, [name]).count()) for name, label in SHOWN.items()),
         ],
         filters=[
             SearchFilter(_("当事人或编号"), apply=_search),
             ChoiceFilter("show", _("范围"), SHOWN.items(), apply=narrow),
             ChoiceFilter("phase", _("状态"), [(phase, label) for phase, (label, _style) in STATUS.items()]),
-            *build_level_filters(request.viewer, VERB, "place__path"),
+            *build_exact_place_filters(request.viewer, VERB, "place__path"),
             DateFilter(_("登记日期"), "thread__opened_at__date"),
         ],
         columns=[
@@ -93,7 +93,7 @@ def list_cases(request: Request) -> HttpResponse:
             Column(_("状态"), build_status_cell, sort="phase"),
             Column(_("调解员"), "mediator", sort="mediator"),
             Column(_("社区"), lambda case: case.place.title, sort="place__path"),
-            Column(_("登记日期"), lambda case: local_day(case.thread.opened_at), sort="thread__opened_at"),
+            Column(_("登记日期"), lambda case: to_local_date(case.thread.opened_at), sort="thread__opened_at"),
             Column(_("办理时限"), lambda case: build_due_cell(case.due_on, today), sort="due_on"),
         ],
         primary=Link(_("登记纠纷"), reverse("mediation:new"), "plus"),

@@ -20,20 +20,20 @@ from mulin.apps.mediation.models import Case, Note
 from mulin.apps.mediation.policies import VERB
 from mulin.apps.mediation.queries import File
 from mulin.core.access import person_lookup
-from mulin.core.access.naming import names
+from mulin.core.access.naming import get_public_actor_names
 from mulin.core.gate import Viewer
-from mulin.core.language import short_day
-from mulin.core.meetings.queries.identity import unregistered
-from mulin.core.meetings.views.asked import kept
-from mulin.core.pages import Request, page
-from mulin.core.people.guests import Guest, split_phone
-from mulin.core.places.queries import places_for
-from mulin.core.records.days import local_day
+from mulin.core.language import format_short_date
+from mulin.core.meetings.queries.identity import parse_unregistered_name
+from mulin.core.meetings.views.asked import get_managed_meeting_or_404
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.people.guests import GuestDetails, split_name_and_phone
+from mulin.core.places.queries import list_permitted_places
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Link,
     Record,
-    Subject,
     TimelineItem,
     build_due_cell,
     serve_action,
@@ -119,12 +119,12 @@ STAGES = (_("征询"), _("调解"), _("签订协议"), _("送达"), _("履行回
 def _find_party(form: Form, name: str, by: Viewer) -> actions.Who:
     """A resident, a guest where an outsider's telephone is given, or else a name."""
     typed = form.cleaned_data[name]
-    rest, phone = split_phone(typed)
-    if (stranger := unregistered(rest)) is not None:
-        return Guest(stranger, phone) if phone else stranger
-    if rest and phone and not person_lookup.lookup(typed, by)[0]:
-        return Guest(rest, phone)
-    return person_lookup.named(form, name, by)
+    rest, phone = split_name_and_phone(typed)
+    if (stranger := parse_unregistered_name(rest)) is not None:
+        return GuestDetails(stranger, phone) if phone else stranger
+    if rest and phone and not person_lookup.find_people_by_typed_text(typed, by)[0]:
+        return GuestDetails(rest, phone)
+    return person_lookup.resolve_person_field(form, name, by)
 
 
 def _read_arguments(form: Form, by: Viewer) -> dict[str, Any]:
@@ -134,13 +134,13 @@ def _read_arguments(form: Form, by: Viewer) -> dict[str, Any]:
     return data | found | {"by": by, "now": timezone.now()}
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def create_case(request: Request) -> HttpResponse:
     """Serve the form to register a dispute, optionally for a meeting that needs the parties' consent."""
     by, meeting = request.viewer, None
-    places = places_for(by, VERB)
+    places = list_permitted_places(by, VERB)
     if number := request.GET.get("meeting", "").replace("\x00", ""):
-        meeting = kept(request, number)
+        meeting = get_managed_meeting_or_404(request, number)
         places = places.filter(pk=meeting.place_id)
         if there := Case.objects.filter(meeting=meeting).first():
             return redirect("mediation:case", there.thread.number)
@@ -156,7 +156,7 @@ def create_case(request: Request) -> HttpResponse:
         note=_("卷宗不公开。登记后，先征询各方是否同意调解。"),
         intro="mediation/new_intro.html",
     )
-    return serve_action(request, Subject(title=TITLE, url=reverse("mediation:cases")), action)
+    return serve_action(request, ActionSubject(title=TITLE, url=reverse("mediation:cases")), action)
 
 
 def _build_actions(file: File, by: Viewer) -> dict[str, Action]:
@@ -191,20 +191,20 @@ def _list_steps(state: rules.State) -> list[tuple[Text, str, str]]:
     at = list(TURNS).index(state.phase) if state.phase in TURNS else len(STAGES)
     days = (None, state.session_on, state.signed_on, None, state.perform_by)
     return [
-        (name, short_day(day) if day else "", "done" if n < at else "now" if n == at else "todo")
+        (name, format_short_date(day) if day else "", "done" if n < at else "now" if n == at else "todo")
         for n, (name, day) in enumerate(zip(STAGES, days, strict=True))
     ]
 
 
 def _list_history(file: File) -> list[TimelineItem]:
-    known = names({line.actor for line in file.lines})
+    known = get_public_actor_names({line.actor for line in file.lines})
     texts = {str(note.text.uuid): note.text.text or str(_("有人的原话删除了")) for note in file.notes}
     items = []
     for line, (day, sentence, parties) in zip(file.lines, file.history(), strict=True):
         step, fact = STEPS.get(line.verb), line.payload
         title = _("登记纠纷") if line.verb == "mediation_opened" else step.label if step else sentence
         answer = _("%(line)s：%(why)s") % {"line": parties, "why": sentence} if "answer" in fact else parties
-        at: date = line.at if day == local_day(line.at) else day
+        at: date = line.at if day == to_local_date(line.at) else day
         words = texts.get(fact["text"]["sealed"], "") if "text" in fact else ""
         items.append(
             TimelineItem(at, title, known.get(line.actor, ""), answer, words, icon=step.icon if step else "flag")

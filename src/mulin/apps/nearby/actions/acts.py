@@ -10,17 +10,17 @@ from django.utils.translation import gettext_noop
 
 from mulin.core.gate import Viewer
 from mulin.core.places import walking
-from mulin.core.places.acts import Acts, acts_of
-from mulin.core.places.queries import community_path
+from mulin.core.places.acts import PlaceEntryWriter, write_place_entries
+from mulin.core.places.queries import get_community_path
 
 KIND = "circle"
 TITLE = gettext_noop("十分钟生活圈")
 
 
 @contextmanager
-def acting(path: str, *, by: Viewer, now: datetime, moves: bool = True) -> Iterator[Acts]:
+def acting(path: str, *, by: Viewer, now: datetime, moves: bool = True) -> Iterator[PlaceEntryWriter]:
     """Open a register transaction on the map thread of a path's community; `moves` renews the map version."""
-    with acts_of(community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True) as acts:
+    with write_place_entries(get_community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True) as acts:
         yield acts
         if moves:
-            walking.changed()
+            walking.invalidate_walking_map()

@@ -10,9 +10,9 @@ from django.utils.translation import gettext as _
 from mulin.apps.nearby.actions.acts import acting
 from mulin.apps.nearby.models import Errand, Picture
 from mulin.core.gate import Viewer
-from mulin.core.places.actions import clean_name
+from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Facility
-from mulin.core.places.permission import need_at
+from mulin.core.places.permission import require_permission_at
 from mulin.core.records import attachments, idempotency
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import Refusal
@@ -33,10 +33,10 @@ def add_errand(
     key: str = "",
 ) -> None:
     """Add an errand that can be done at a facility, with the papers to bring, one a line."""
-    need_at(by, VERB, facility.place_path)
-    kept = clean_name(name)
+    require_permission_at(by, VERB, facility.place_path)
+    kept = clean_place_name(name)
     with acting(facility.place_path, by=by, now=now, moves=False) as acts:
-        if idempotency.claim(key, now=now) is not None:
+        if idempotency.claim_form_token(key, now=now) is not None:
             return
         last = Errand.objects.filter(facility=facility).aggregate(last=Max("order"))["last"]
         Errand.objects.create(
@@ -53,7 +53,7 @@ def add_errand(
 def drop_errand(*, errand: Errand, by: Viewer, now: datetime) -> None:
     """Remove an errand from a facility."""
     facility = errand.facility
-    need_at(by, VERB, facility.place_path)
+    require_permission_at(by, VERB, facility.place_path)
     with acting(facility.place_path, by=by, now=now, moves=False) as acts:
         if Errand.objects.filter(pk=errand.pk).delete()[0]:
             acts.add_entry("errand_dropped", place=str(facility.uuid), name=facility.name, errand=errand.name)
@@ -61,9 +61,9 @@ def drop_errand(*, errand: Errand, by: Viewer, now: datetime) -> None:
 
 def add_picture(*, facility: Facility, data: bytes, caption: str, by: Viewer, now: datetime) -> None:
     """Add a public photo of a facility, such as its entrance and steps."""
-    need_at(by, VERB, facility.place_path)
+    require_permission_at(by, VERB, facility.place_path)
     with acting(facility.place_path, by=by, now=now, moves=False) as acts:
-        file = attachments.keep(
+        file = attachments.create_attachment(
             acts.thread, data, role="facility", audience=Attachment.PUBLIC, caption=caption[:200], now=now
         )
         if file.content_type != "image/jpeg":
@@ -74,5 +74,5 @@ def add_picture(*, facility: Facility, data: bytes, caption: str, by: Viewer, no
 
 def drop_picture(*, picture: Picture, by: Viewer, now: datetime) -> None:
     """Remove a facility's photo and its file."""
-    need_at(by, VERB, picture.facility.place_path)
-    attachments.drop(picture.file, by=by, now=now)
+    require_permission_at(by, VERB, picture.facility.place_path)
+    attachments.delete_attachment(picture.file, by=by, now=now)

@@ -11,13 +11,13 @@ from django.utils.translation import gettext as _
 from mulin.apps.nearby.actions.acts import acting
 from mulin.apps.nearby.rules.facts import facts_of
 from mulin.core.gate import Viewer
-from mulin.core.places.actions import check_point, clean_name
+from mulin.core.places.actions import clean_place_name, validate_coordinates
 from mulin.core.places.models import Facility, FormerHours, Need
-from mulin.core.places.opening_hours_parser import kept
-from mulin.core.places.permission import need_at
-from mulin.core.places.version import fingerprint
+from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.version import compute_row_fingerprint
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Changed, Refusal
 
 VERB = "map.edit"
@@ -47,7 +47,7 @@ EDITED = tuple(field.name for field in fields(Facts))
 
 def version(facility: Facility) -> str:
     """Return a fingerprint of a facility's editable fields, for detecting concurrent edits."""
-    return fingerprint(facility, *EDITED)
+    return compute_row_fingerprint(facility, *EDITED)
 
 
 def _clean(said: Facts, facility: Facility) -> Facility:
@@ -55,31 +55,31 @@ def _clean(said: Facts, facility: Facility) -> Facility:
         raise Refusal(_("请选择类别。"))
     if not said.source.strip():
         raise Refusal(_("请填写信息来源，比如“现场查看”。"))
-    check_point(said.lat_e7, said.lon_e7)
+    validate_coordinates(said.lat_e7, said.lon_e7)
     for name in EDITED:
         setattr(facility, name, getattr(said, name))
-    hours = kept(said.hours)
-    facility.name, facility.hours = clean_name(said.name), hours.text if hours else ""
+    hours = parse_opening_hours(said.hours)
+    facility.name, facility.hours = clean_place_name(said.name), hours.text if hours else ""
     return facility
 
 
 def add_facility(*, said: Facts, by: Viewer, now: datetime, key: str = "") -> Facility:
     """Create a facility and record it in the register."""
-    need_at(by, VERB, said.place_path)
+    require_permission_at(by, VERB, said.place_path)
     with acting(said.place_path, by=by, now=now) as acts:
-        if (known := idempotency.claim(key, now=now)) is not None:
+        if (known := idempotency.claim_form_token(key, now=now)) is not None:
             return Facility.objects.get(uuid=known)
-        row = _clean(said, Facility(starts_on=local_day(now)))
+        row = _clean(said, Facility(starts_on=to_local_date(now)))
         row.save()
         acts.add_entry("place_opened", **facts_of(row))
-        idempotency.settle(key, str(row.uuid))
+        idempotency.store_form_token_result(key, str(row.uuid))
     return row
 
 
 def change_facility(*, facility: Facility, said: Facts, by: Viewer, now: datetime, based_on: str = "") -> Facility:
     """Update a facility's details; nothing is saved if nothing changed."""
-    need_at(by, VERB, facility.place_path)
-    need_at(by, VERB, said.place_path)
+    require_permission_at(by, VERB, facility.place_path)
+    require_permission_at(by, VERB, said.place_path)
     with acting(facility.place_path, by=by, now=now) as acts:
         row = Facility.objects.select_for_update(no_key=True).get(pk=facility.pk)
         before, hours = version(row), row.hours
@@ -95,19 +95,19 @@ def change_facility(*, facility: Facility, said: Facts, by: Viewer, now: datetim
 
 def close_facility(*, facility: Facility, by: Viewer, now: datetime) -> None:
     """Close a facility as of today; a second call does nothing."""
-    need_at(by, VERB, facility.place_path)
+    require_permission_at(by, VERB, facility.place_path)
     with acting(facility.place_path, by=by, now=now) as acts:
         row = Facility.objects.select_for_update(no_key=True).get(pk=facility.pk)
         if row.ends_on is None:
             # `ends_on` is the last valid day: yesterday, but never before the first day.
-            row.ends_on = max(local_day(now) - timedelta(days=1), row.starts_on)
+            row.ends_on = max(to_local_date(now) - timedelta(days=1), row.starts_on)
             row.save(update_fields=["ends_on"])
             acts.add_entry("place_closed", **facts_of(row))
 
 
 def reopen_facility(*, facility: Facility, by: Viewer, now: datetime) -> None:
     """Undo the closing of a facility."""
-    need_at(by, VERB, facility.place_path)
+    require_permission_at(by, VERB, facility.place_path)
     with acting(facility.place_path, by=by, now=now) as acts:
         row = Facility.objects.select_for_update(no_key=True).get(pk=facility.pk)
         if row.ends_on is not None:
@@ -118,7 +118,7 @@ def reopen_facility(*, facility: Facility, by: Viewer, now: datetime) -> None:
 
 def read_in(*, rows: Sequence[Facility], source: str, place_path: str, by: Viewer, now: datetime) -> int:
     """Import facilities from a map or list, skipping known map keys, and return how many are new."""
-    need_at(by, VERB, place_path)
+    require_permission_at(by, VERB, place_path)
     with acting(place_path, by=by, now=now) as acts:
         known = set(Facility.objects.exclude(key__in=("", LISTED)).values_list("key", flat=True))
         new = [row for row in rows if row.key not in known]

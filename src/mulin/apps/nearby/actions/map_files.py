@@ -22,15 +22,15 @@ from mulin.core import jobs, storage
 from mulin.core.gate import Viewer
 from mulin.core.jobs.kinds import Text
 from mulin.core.jobs.models import Job
-from mulin.core.jobs.work import Work
+from mulin.core.jobs.work import JobRun
 from mulin.core.places import walking
 from mulin.core.places.models import Place, Survey
-from mulin.core.places.normal import tidy
-from mulin.core.places.permission import need_at
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
 from mulin.core.records.attachments import BadFile
-from mulin.core.records.locking import locked_or_404
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.locking import lock_row_or_404
+from mulin.core.refusals import Refusal, require
 from mulin.engines import reach
 from mulin.engines.reach.extract import READABLE, detect_format, read_settlements, unpack_extract
 
@@ -58,37 +58,39 @@ def build_job_key(row: MapFile) -> str:
 def _ask_for_reading(row: MapFile, by: Viewer, now: datetime) -> None:
     row.state, row.problem, row.data, row.readings = MapFile.READING, "", b"", row.readings + 1
     row.save()
-    jobs.ask(JOB, by=by, now=now, key=build_job_key(row), facts={"file": str(row.uuid), "reading": row.readings})
+    jobs.enqueue_job(
+        JOB, by=by, now=now, key=build_job_key(row), facts={"file": str(row.uuid), "reading": row.readings}
+    )
 
 
 def upload_map(
     *, file: File[bytes], place: Place, by: Viewer, now: datetime, where: str = "", radius_km: int = 3, key: str = ""
 ) -> MapFile:
     """Store a map file and queue the job that clips it; it is not used yet and gets no register entry."""
-    need_at(by, VERB, place.path)
+    require_permission_at(by, VERB, place.path)
     if file.size > MEGABYTES * 2**20:
         raise BadFile(str(TOO_LARGE))
     if (kind := detect_format(cast("IO[bytes]", file))) not in READABLE:
         raise BadFile(str(WRONG_FILE[kind]))
-    name = f"OpenStreetMap，{tidy(file.name or '')[:120]}"
+    name = f"OpenStreetMap，{collapse_whitespace(file.name or '')[:120]}"
     row = MapFile(place_path=place.path, name=name, where=where, radius_km=radius_km, credit=CREDIT, added_at=now)
     file.seek(0)
-    storage.save(row.stored_as, cast("IO[bytes]", file))  # outside the transaction, which holds up other writers
+    storage.save_file(row.stored_as, cast("IO[bytes]", file))  # outside the transaction, which holds up other writers
     with transaction.atomic():
-        if (known := idempotency.claim(key, now=now)) is not None:
+        if (known := idempotency.claim_form_token(key, now=now)) is not None:
             return MapFile.objects.get(uuid=known)
         _ask_for_reading(row, by, now)
-        idempotency.settle(key, str(row.uuid))
+        idempotency.store_form_token_result(key, str(row.uuid))
     return row
 
 
 def clip_again(*, row: MapFile, where: str, radius_km: int, by: Viewer, now: datetime) -> MapFile:
     """Queue a new clipping of a map file with another centre or radius; writes no register entry."""
-    need_at(by, VERB, row.place_path)
-    need(storage.get_size(row.stored_as), str(EXPIRED))
+    require_permission_at(by, VERB, row.place_path)
+    require(storage.get_file_size(row.stored_as), str(EXPIRED))
     with transaction.atomic():
-        held = locked_or_404(MapFile, pk=row.pk)
-        need(held.survey_id is None, _("这份地图已经启用。要改范围，请先撤销。"))
+        held = lock_row_or_404(MapFile, pk=row.pk)
+        require(held.survey_id is None, _("这份地图已经启用。要改范围，请先撤销。"))
         held.where, held.radius_km = where, radius_km
         _ask_for_reading(held, by, now)
     return held
@@ -96,14 +98,14 @@ def clip_again(*, row: MapFile, where: str, radius_km: int, by: Viewer, now: dat
 
 def adopt_map(*, row: MapFile, by: Viewer, now: datetime, based_on: int | None = None) -> None:
     """Start using a previewed map, unless it is in use already; `based_on` is the reading previewed."""
-    need_at(by, VERB, row.place_path)
+    require_permission_at(by, VERB, row.place_path)
     with acting(row.place_path, by=by, now=now) as acts:
-        held = locked_or_404(MapFile, pk=row.pk)
+        held = lock_row_or_404(MapFile, pk=row.pk)
         if held.survey_id is not None:
             return
-        need(held.state == MapFile.READY, _("这份地图还没有读好，不能启用。"))
-        need(based_on in {None, held.readings}, _("有人刚改了范围。请回去看过新的预览再启用。"))
-        ways = len(walking.unpack(bytes(held.data)).flags)
+        require(held.state == MapFile.READY, _("这份地图还没有读好，不能启用。"))
+        require(based_on in {None, held.readings}, _("有人刚改了范围。请回去看过新的预览再启用。"))
+        ways = len(walking.deserialize_walking_network(bytes(held.data)).flags)
         held.survey = Survey.objects.create(
             source=held.name, credit=held.credit, ways=ways, data=held.data, added_by=by.ref, added_at=now
         )
@@ -113,7 +115,7 @@ def adopt_map(*, row: MapFile, by: Viewer, now: datetime, based_on: int | None =
 
 def take_back_map(*, survey: int, place: Place, by: Viewer, now: datetime) -> None:
     """Return to the previous map, or to none; the newest remains as a file that can be adopted again."""
-    need_at(by, VERB, place.path)
+    require_permission_at(by, VERB, place.path)
     with acting(place.path, by=by, now=now) as acts:
         newest = Survey.objects.order_by("-pk").first()
         if newest is None or newest.pk != survey:
@@ -129,22 +131,22 @@ def take_back_map(*, survey: int, place: Place, by: Viewer, now: datetime) -> No
 
 def delete_map_file(*, row: MapFile, by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Delete a map that is not in use. Writes no register entry."""
-    need_at(by, VERB, row.place_path)
+    require_permission_at(by, VERB, row.place_path)
     with transaction.atomic():
-        held = locked_or_404(MapFile, pk=row.pk)
-        need(held.survey_id is None, _("这份地图已经启用。要删除，请先撤销。"))
+        held = lock_row_or_404(MapFile, pk=row.pk)
+        require(held.survey_id is None, _("这份地图已经启用。要删除，请先撤销。"))
         held.delete()
-    storage.delete(row.stored_as)
+    storage.delete_file(row.stored_as)
 
 
-def _read_file(work: Work, row: MapFile, folder: Path) -> dict[str, Any]:
+def _read_file(work: JobRun, row: MapFile, folder: Path) -> dict[str, Any]:
     """Read and clip an uploaded map, and return the field values that record the outcome."""
-    if not storage.get_size(row.stored_as):
+    if not storage.get_file_size(row.stored_as):
         return {"state": MapFile.BROKEN, "problem": str(EXPIRED)}
     try:
         with work.held():
             work.update_job_row(done=0, size=STEPS)
-            storage.download(row.stored_as, folder / "upload")
+            storage.copy_to_local_path(row.stored_as, folder / "upload")
             with (folder / "upload").open("rb") as file:
                 path = unpack_extract(file, folder)
             work.update_job_row(done=1)
@@ -160,10 +162,15 @@ def _read_file(work: Work, row: MapFile, folder: Path) -> dict[str, Any]:
     west, south, east, north = measure_extent(raw)
     inside = [one for one in settlements if west <= one.lon7 <= east and south <= one.lat7 <= north]
     names = json.dumps(inside, ensure_ascii=False)
-    return {"state": MapFile.READY, "data": walking.pack(raw), "settlements": names, "features": features}
+    return {
+        "state": MapFile.READY,
+        "data": walking.serialize_walking_network(raw),
+        "settlements": names,
+        "features": features,
+    }
 
 
-def _run(work: Work) -> None:
+def _run(work: JobRun) -> None:
     # A job whose reading was superseded by a later request matches no row and changes nothing.
     asked = MapFile.objects.filter(uuid=work.facts["file"], readings=work.facts["reading"], state=MapFile.READING)
     if (row := asked.first()) is None:

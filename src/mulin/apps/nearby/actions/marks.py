@@ -11,11 +11,11 @@ from django.utils.translation import gettext as _
 from mulin.apps.nearby.actions.acts import acting
 from mulin.core.gate import Viewer
 from mulin.core.places.models import EditKind, WayEdit
-from mulin.core.places.normal import tidy
-from mulin.core.places.opening_hours_parser import kept
-from mulin.core.places.permission import need_at
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 VERB = "map.edit"
@@ -44,39 +44,39 @@ def mark(
     key: str = "",
 ) -> WayEdit:
     """Add a gate, path, ramp or roadworks to the walking network, valid from a given day."""
-    need_at(by, VERB, place_path)
+    require_permission_at(by, VERB, place_path)
     check_points(kind, points)
     if not source.strip():
         raise Refusal(_("请填写信息来源，比如“现场查看”。"))
-    first = starts_on or local_day(now)
+    first = starts_on or to_local_date(now)
     if ends_on and ends_on < first:
         raise Refusal(_("结束的日子在开始以前。"))
-    read = kept(hours) if kind == EditKind.GATE else None
+    read = parse_opening_hours(hours) if kind == EditKind.GATE else None
     with acting(place_path, by=by, now=now) as acts:
-        if (known := idempotency.claim(key, now=now)) is not None:
+        if (known := idempotency.claim_form_token(key, now=now)) is not None:
             return WayEdit.objects.get(uuid=known)
         row = WayEdit.objects.create(
             kind=kind,
             place_path=place_path,
-            name=tidy(name)[:80],
+            name=collapse_whitespace(name)[:80],
             points=json.dumps([list(point) for point in points]),
             steps=steps and kind == EditKind.PATH,
             hours=read.text if read else "",
-            source=tidy(source)[:200],
+            source=collapse_whitespace(source)[:200],
             starts_on=first,
             ends_on=ends_on,
             set_by=by.ref,
             set_at=now,
         )
         acts.add_entry("way_marked", mark=str(row.uuid), kind=kind, name=row.name, hours=row.hours)
-        idempotency.settle(key, str(row.uuid))
+        idempotency.store_form_token_result(key, str(row.uuid))
     return row
 
 
 def unmark(*, row: WayEdit, by: Viewer, now: datetime) -> None:
     """End a map correction as of today; a second call does nothing."""
-    need_at(by, VERB, row.place_path)
-    today = local_day(now)
+    require_permission_at(by, VERB, row.place_path)
+    today = to_local_date(now)
     with acting(row.place_path, by=by, now=now) as acts:
         held = WayEdit.objects.select_for_update(no_key=True).get(pk=row.pk)
         if held.ends_on is None or held.ends_on >= today:

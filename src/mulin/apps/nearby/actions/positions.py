@@ -11,19 +11,19 @@ from mulin.apps.nearby.actions.facilities import EDITED, VERB, Facts, change_fac
 from mulin.apps.nearby.rules.points import Point
 from mulin.core.gate import Viewer
 from mulin.core.places import walking
-from mulin.core.places.actions import check_point
+from mulin.core.places.actions import validate_coordinates
 from mulin.core.places.models import Facility, Kind, Place
-from mulin.core.places.permission import need_at
+from mulin.core.places.permission import require_permission_at
 
 
 def place_building(*, building: Place, point: Point | None, by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Set or clear a building's coordinates; this base data has no thread, so no entry is written."""
-    need_at(by, VERB, building.path)
+    require_permission_at(by, VERB, building.path)
     lon, lat = point or (None, None)
-    check_point(lat, lon)
+    validate_coordinates(lat, lon)
     with transaction.atomic():
         Place.objects.filter(pk=building.pk, kind=Kind.BUILDING).update(lon_e7=lon, lat_e7=lat)
-        walking.changed()
+        walking.invalidate_walking_map()
 
 
 def place_facility(*, facility: Facility, point: Point | None, by: Viewer, now: datetime) -> None:

@@ -10,10 +10,10 @@ from mulin.apps.nearby.actions.acts import acting
 from mulin.apps.nearby.models import Noticed, Report
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Facility
-from mulin.core.places.normal import tidy
-from mulin.core.places.permission import need_at
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 MOST = 5  # reports of one facility that wait at the same time say enough
@@ -24,7 +24,7 @@ def report(*, facility: Facility, what: str, words: str, by: Viewer, now: dateti
     if what not in Noticed.values:
         raise Refusal(_("请选哪里不对。"))
     with acting(facility.place_path, by=by, now=now, moves=False) as acts:
-        if idempotency.claim(key, now=now) is not None:
+        if idempotency.claim_form_token(key, now=now) is not None:
             return
         waiting = Report.objects.filter(facility=facility, looked_at=None)
         if waiting.filter(what=what, words="").exists() and not words.strip():
@@ -32,15 +32,15 @@ def report(*, facility: Facility, what: str, words: str, by: Viewer, now: dateti
         if waiting.count() >= MOST:
             raise Refusal(_("好几位邻居已经说过，社区正要去看。谢谢您。"))
         Report.objects.create(
-            facility=facility, place_path=facility.place_path, what=what, words=tidy(words)[:200], at=now
+            facility=facility, place_path=facility.place_path, what=what, words=collapse_whitespace(words)[:200], at=now
         )
         acts.add_entry("place_reported", place=str(facility.uuid), name=facility.name, what=what)
 
 
 def looked(*, facility: Facility, right: bool, by: Viewer, now: datetime) -> None:
     """Record whether the open reports on a facility proved right on site, and erase their text."""
-    need_at(by, "map.edit", facility.place_path)
+    require_permission_at(by, "map.edit", facility.place_path)
     with acting(facility.place_path, by=by, now=now) as acts:
         if Report.objects.filter(facility=facility, looked_at=None).update(looked_at=now, right=right, words=""):
             acts.add_entry("report_looked_at", place=str(facility.uuid), name=facility.name, right=right)
-        Facility.objects.filter(pk=facility.pk).update(checked_on=local_day(now))
+        Facility.objects.filter(pk=facility.pk).update(checked_on=to_local_date(now))

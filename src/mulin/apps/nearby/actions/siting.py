@@ -20,15 +20,15 @@ from mulin.core import jobs
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.jobs.kinds import Text
 from mulin.core.jobs.models import Job
-from mulin.core.jobs.work import Work
+from mulin.core.jobs.work import JobRun
 from mulin.core.places.models import Need, Place
-from mulin.core.places.permission import need_at
-from mulin.core.places.walking import Ground, ground, on
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.walking import WalkingMap, build_in_force_filter, load_walking_map
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked_or_404
-from mulin.core.records.writing import Writer, writing
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.locking import lock_row_or_404
+from mulin.core.records.writing import RegisterWriter, write_to_register
+from mulin.core.refusals import Refusal, require
 
 JOB = "nearby.siting"
 VERB, SHOW = "map.edit", "meeting.call"
@@ -36,9 +36,9 @@ VERB, SHOW = "map.edit", "meeting.call"
 
 def ask(*, asked: rules.Question, place: Place, by: Viewer, now: datetime, key: str = "") -> Study:
     """Create a study of where to put a facility for a place's residents, and queue its computation."""
-    need_at(by, VERB, place.path)
+    require_permission_at(by, VERB, place.path)
     rules.check(asked)
-    wanted = Need.objects.filter(on(local_day(now)), code=asked.need).first()
+    wanted = Need.objects.filter(build_in_force_filter(to_local_date(now)), code=asked.need).first()
     if wanted is None:
         raise Refusal(_("请选要放什么。"))
     return _begin(rules.SITING, f"{wanted.name}放在哪里", asked.plain(), place=place, by=by, now=now, key=key)
@@ -46,16 +46,16 @@ def ask(*, asked: rules.Question, place: Place, by: Viewer, now: datetime, key: 
 
 def ask_rooms(*, asked: rooms_rules.Centre, place: Place, by: Viewer, now: datetime, key: str = "") -> Study:
     """Create a study of which rooms a community centre should have, and queue its computation."""
-    need_at(by, VERB, place.path)
+    require_permission_at(by, VERB, place.path)
     rooms_rules.check(asked)
     return _begin(rules.ROOMS, f"{place.name}的中心里放什么", asked.plain(), place=place, by=by, now=now, key=key)
 
 
 def _begin(kind: str, title: str, asked: dict[str, Any], *, place: Place, by: Viewer, now: datetime, key: str) -> Study:
-    need(ground(now) is not None, _("还没有路网，算不了走多远。"))
+    require(load_walking_map(now) is not None, _("还没有路网，算不了走多远。"))
     verb = f"{kind}_{rules.ASKED}"
-    with writing(by=by, now=now) as writer:
-        earlier = idempotency.claim(key, now=now)
+    with write_to_register(by=by, now=now) as writer:
+        earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
             return Study.objects.select_related("thread", "place").get(thread__number=earlier)
         thread = writer.open_thread(
@@ -63,23 +63,23 @@ def _begin(kind: str, title: str, asked: dict[str, Any], *, place: Place, by: Vi
             place_code=place.code,
             place_path=place.path,
             state=rules.step("", verb),
-            year=local_day(now).year,
+            year=to_local_date(now).year,
             title=title,
         )
         study = Study.objects.create(
             thread=thread, place=place, place_path=place.path, asked=canon.dumps(asked), asked_at=now
         )
         writer.add_entry(thread, verb, asked)
-        jobs.ask(JOB, by=by, now=now, key=f"{JOB}:{thread.number}", facts={"number": thread.number})
-        idempotency.settle(key, thread.number)
+        jobs.enqueue_job(JOB, by=by, now=now, key=f"{JOB}:{thread.number}", facts={"number": thread.number})
+        idempotency.store_form_token_result(key, thread.number)
     return study
 
 
 def _take(number: str) -> Study:
-    return locked_or_404(Study, "thread", "place", thread__number=number)
+    return lock_row_or_404(Study, "thread", "place", thread__number=number)
 
 
-def _move(writer: Writer, study: Study, to: str, **facts: Any) -> None:
+def _move(writer: RegisterWriter, study: Study, to: str, **facts: Any) -> None:
     verb = f"{study.thread.kind}_{to}"
     state = rules.step(study.thread.state, verb)
     writer.add_entry(study.thread, verb, facts)
@@ -92,12 +92,12 @@ def work_out(*, number: str, now: datetime) -> Study:
     # The search below runs outside the transaction, so the state is checked again under the lock.
     if study.thread.state != rules.ASKED:
         return study
-    known = ground(now)
+    known = load_walking_map(now)
     if known is None:
         raise Refusal(_("还没有路网，算不了走多远。"))
     answer, data, facts = _reckon(study, known, people.behind(known, now))
     code = proof.code(data)
-    with writing(by=SYSTEM, now=now) as writer:
+    with write_to_register(by=SYSTEM, now=now) as writer:
         study = _take(number)
         if study.thread.state != rules.ASKED:
             return study
@@ -107,7 +107,7 @@ def work_out(*, number: str, now: datetime) -> Study:
     return study
 
 
-def _reckon(study: Study, known: Ground, behind: siting.Ints) -> tuple[dict[str, Any], bytes, dict[str, Any]]:
+def _reckon(study: Study, known: WalkingMap, behind: siting.Ints) -> tuple[dict[str, Any], bytes, dict[str, Any]]:
     """Return a study's result, the data that proves it, and the payload for its register entry."""
     asked = json.loads(study.asked)
     if study.thread.kind == rules.ROOMS:
@@ -120,20 +120,20 @@ def _reckon(study: Study, known: Ground, behind: siting.Ints) -> tuple[dict[str,
 
 def show(*, number: str, by: Viewer, now: datetime) -> Study:
     """Make a study public; a second call does nothing."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         study = _take(number)
         if not by.can(SHOW, study.place_path):
             raise Http404
         if not study.thread.public:
             # A result for fewer than ten people would let readers tell who they are.
             few = study.answer and json.loads(study.answer)["after"]["people"] < rules.FEWEST
-            need(not few, _("这是为不到十个人算的，给大家看就认得出是谁。"))
+            require(not few, _("这是为不到十个人算的，给大家看就认得出是谁。"))
             _move(writer, study, rules.SHOWN)
             writer.update_thread(study.thread, public=True)
     return study
 
 
-def _run(work: Work) -> None:
+def _run(work: JobRun) -> None:
     with work.held():
         work_out(number=work.facts["number"], now=work.now())
 

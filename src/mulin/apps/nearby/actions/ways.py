@@ -8,7 +8,7 @@ from mulin.apps.nearby.actions.acts import acting
 from mulin.core.gate import Viewer
 from mulin.core.places import walking
 from mulin.core.places.models import Place, Survey
-from mulin.core.places.permission import need_at
+from mulin.core.places.permission import require_permission_at
 from mulin.engines import reach
 
 VERB = "map.edit"
@@ -16,11 +16,16 @@ VERB = "map.edit"
 
 def read_ways(*, raw: reach.RawWays, source: str, credit: str, place: Place, by: Viewer, now: datetime) -> Survey:
     """Store a new version of the walking network, which is used from now on."""
-    need_at(by, VERB, place.path)
+    require_permission_at(by, VERB, place.path)
     with acting(place.path, by=by, now=now) as acts:
         ways = len(raw.flags)
         survey = Survey.objects.create(
-            source=source, credit=credit, ways=ways, data=walking.pack(raw), added_by=by.ref, added_at=now
+            source=source,
+            credit=credit,
+            ways=ways,
+            data=walking.serialize_walking_network(raw),
+            added_by=by.ref,
+            added_at=now,
         )
         acts.add_entry("ways_read_in", ways=ways, source=source)
     return survey

@@ -18,33 +18,35 @@ from mulin.apps.nearby.rules import wishes
 from mulin.apps.nearby.rules.rooms import ROOMS
 from mulin.core import priorities
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import places_for
-from mulin.core.places.walking import ground
-from mulin.core.refusals import need
-from mulin.core.submit import WRONG, submit
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import list_permitted_places
+from mulin.core.places.walking import load_walking_map
+from mulin.core.refusals import require
+from mulin.core.submit import INVALID_FORM_STATUS, refusal_as_form_error
 
 
 def _taken(taking: TakeForm, viewer: Viewer) -> tuple[dict[str, Any], list[str]]:
     """Return initial room wishes from a survey or meeting result, and its options that are not rooms."""
     if taking.is_valid():
-        with submit(taking, "number"):
+        with refusal_as_form_error(taking, "number"):
             number = taking.cleaned_data["number"]
-            results = priorities.published(number, viewer)
-            need(results, _("这个编号下没有“先办哪几样”的结果。问卷要先公布，会上的议题要先记结果。"))
+            results = priorities.list_budget_results(number, viewer)
+            require(results, _("这个编号下没有“先办哪几样”的结果。问卷要先公布，会上的议题要先记结果。"))
             read = [wishes.taken(result.rows) for result in results]
             names = _("、").join(str(kind.name) for kind in ROOMS.values())
-            need(any(rooms for rooms, _rest in read), _("那里的选项没有一个是这些房间：%(names)s。") % {"names": names})
+            require(
+                any(rooms for rooms, _rest in read), _("那里的选项没有一个是这些房间：%(names)s。") % {"names": names}
+            )
             wanted, unknown = max(read, key=lambda pair: len(pair[0]))
             return {**wanted, "source": number}, unknown
     return {}, []
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def new(request: Request) -> HttpResponse:
     """Show the form for a centre's size, location and wanted rooms, and start the study."""
     viewer, now = request.viewer, timezone.now()
-    known, places = ground(now), places_for(viewer, VERB)
+    known, places = load_walking_map(now), list_permitted_places(viewer, VERB)
     if known is None:
         return render(request, "nearby/no_ways.html")
     first = places.first()
@@ -54,10 +56,10 @@ def new(request: Request) -> HttpResponse:
     form = CentreForm(request.POST or None, places=places, initial={"place": first.code if first else "", **taken})
     status = 200
     if not pressed(request, form, shown) and request.method == "POST":
-        status = WRONG
+        status = INVALID_FORM_STATUS
         if form.is_valid():
             said = form.cleaned_data
-            with submit(form):
+            with refusal_as_form_error(form):
                 study = siting.ask_rooms(
                     asked=form.question(), place=said["place"], by=viewer, now=now, key=said["key"]
                 )

@@ -19,39 +19,39 @@ from mulin.apps.nearby.models import HomeService
 from mulin.apps.nearby.table import coming_table
 from mulin.core import gate
 from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.list_filters import build_community_filter
-from mulin.core.places.queries import community_title, places_for
-from mulin.core.places.walking import on
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import get_community_title, list_permitted_places
+from mulin.core.places.walking import build_in_force_filter
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Cell,
     ChoiceFilter,
     Column,
     Export,
     Listing,
     SearchFilter,
-    Subject,
     serve_action,
     serve_list,
 )
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def coming(request: Request) -> HttpResponse:
     """List the current home services; a submitted form adds one."""
     viewer, now, known = request.viewer, timezone.now(), needs()
     add = Action(
         _("新增上门服务"),
         lambda form: actions.offer(place=form.cleaned_data.pop("community"), by=viewer, now=now, **form.cleaned_data),
-        partial(ComingForm, communities=places_for(viewer, VERB), needs=known),
+        partial(ComingForm, communities=list_permitted_places(viewer, VERB), needs=known),
         note=_("名称、电话和收费会显示在服务范围内每幢楼的公开页面上。"),
         icon="plus",
     )
     if request.method == "POST":
         return serve_action(request, _build_subject(), add)
-    rows = HomeService.objects.filter(viewer.build_scope_filter(VERB)).filter(on(local_day(now)))
+    rows = HomeService.objects.filter(viewer.build_scope_filter(VERB)).filter(build_in_force_filter(to_local_date(now)))
     listing = Listing(
         title=gettext_lazy("上门服务"),
         parent=link_overview(),
@@ -63,7 +63,7 @@ def coming(request: Request) -> HttpResponse:
         ],
         columns=[
             Column(_("服务内容"), lambda row: Cell(row.work, note=row.title), sort="does"),
-            Column(_("服务范围"), lambda row: community_title(row.place_path), sort="place_path"),
+            Column(_("服务范围"), lambda row: get_community_title(row.place_path), sort="place_path"),
             Column(_("电话"), lambda row: Cell(row.phone, f"tel:{row.phone.replace(' ', '')}" if row.phone else "")),
             Column(_("服务时间"), lambda row: Cell(row.when if row.hours else "", style="wraps")),
             Column(_("收费"), lambda row: Cell(row.fee, style="wraps")),
@@ -77,15 +77,15 @@ def coming(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _build_subject() -> Subject:
-    return Subject(title=_("上门服务"), url=reverse("nearby:coming"), parent=link_overview())
+def _build_subject() -> ActionSubject:
+    return ActionSubject(title=_("上门服务"), url=reverse("nearby:coming"), parent=link_overview())
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def end(request: Request, uuid: UUID) -> HttpResponse:
     """Ask for confirmation, then end a home service."""
-    row = gate.get(HomeService.objects.all(), request.viewer, "read", uuid=uuid)
-    gate.need(request.viewer, "change", row)
+    row = gate.get_visible_or_404(HomeService.objects.all(), request.viewer, "read", uuid=uuid)
+    gate.require_permission(request.viewer, "change", row)
     action = Action(
         _("停用上门服务"),
         lambda _form: actions.end_offer(row=row, by=request.viewer, now=timezone.now()),

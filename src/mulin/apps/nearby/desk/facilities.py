@@ -23,28 +23,31 @@ from mulin.apps.nearby.rules.drawing import Frame
 from mulin.apps.nearby.rules.points import read_points
 from mulin.apps.nearby.table import facility_table
 from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.models import Facility, Need, Place, StepFree
-from mulin.core.places.opening_hours import said
-from mulin.core.places.opening_hours_parser import kept
-from mulin.core.places.queries import communities_for, community_title
-from mulin.core.places.walking import Ground, ground, on, ways_known
-from mulin.core.records.days import local_day
+from mulin.core.places.opening_hours import describe_opening_hours
+from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.queries import get_community_title, list_permitted_communities
+from mulin.core.places.walking import WalkingMap, build_in_force_filter, has_walking_network, load_walking_map
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
-from mulin.core.submit import WRONG, submit
-from mulin.core.workbench import Cell, ChoiceFilter, Column, Export, Link, Listing, ListView, SearchFilter, serve_list
+from mulin.core.submit import INVALID_FORM_STATUS, refusal_as_form_error
+from mulin.core.workbench import Cell, ChoiceFilter, Column, Export, Link, Listing, ListTab, SearchFilter, serve_list
 
 
 def needs() -> list[tuple[str, str]]:
     """Return today's categories of facility as form choices."""
-    return [(need.code, need.title) for need in Need.objects.filter(on(local_day(timezone.now()))).order_by("order")]
+    return [
+        (need.code, need.title)
+        for need in Need.objects.filter(build_in_force_filter(to_local_date(timezone.now()))).order_by("order")
+    ]
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def picture(request: Request) -> HttpResponse:
     """Serve a section of the map as the SVG image that forms use as a button."""
-    known, at = ground(timezone.now()), read_points(request.GET.get("at", ""))
+    known, at = load_walking_map(timezone.now()), read_points(request.GET.get("at", ""))
     half, points = request.GET.get("half", ""), read_points(request.GET.get("points", ""))
     if not at or points is None or not half.isdecimal() or not 0 < int(half) <= 3000:
         raise Http404
@@ -60,30 +63,32 @@ def link_overview() -> Link:
     return Link(_("十分钟生活圈"), reverse("nearby:overview"))
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def facility_list(request: Request) -> HttpResponse:
     """List the facilities that are open, reported as wrong, or closed."""
-    viewer, today, known = request.viewer, local_day(timezone.now()), dict(needs())
+    viewer, today, known = request.viewer, to_local_date(timezone.now()), dict(needs())
     mine, view = Facility.objects.filter(viewer.build_scope_filter(VERB)), request.GET.get("view")
     mine = mine.annotate(reported=Exists(Report.objects.filter(facility=OuterRef("pk"), looked_at=None)))
     reported = mine.filter(reported=True)
-    rows = {"reported": reported, "closed": mine.filter(ends_on__lt=today)}.get(view or "", mine.filter(on(today)))
+    rows = {"reported": reported, "closed": mine.filter(ends_on__lt=today)}.get(
+        view or "", mine.filter(build_in_force_filter(today))
+    )
 
-    mapped = ways_known()
+    mapped = has_walking_network()
 
     def name(row: Any) -> Cell:
         tags: tuple[tuple[str, str], ...] = ((_("待核实"), "gold"),) if row.reported else ()
         tags += ((_("未定位"), ""),) if mapped and not row.point else ()
-        return Cell(row.title, reverse("nearby:keep", args=[row.uuid]), community_title(row.place_path), tags=tags)
+        return Cell(row.title, reverse("nearby:keep", args=[row.uuid]), get_community_title(row.place_path), tags=tags)
 
     listing = Listing(
         title=gettext_lazy("设施"),
         parent=link_overview(),
         rows=rows.order_by("place_path", "need", "pk"),
         views=[
-            ListView(_("在用")),
-            ListView(_("居民报错"), "?view=reported", reported.count()),
-            ListView(_("已停用"), "?view=closed"),
+            ListTab(_("在用")),
+            ListTab(_("居民报错"), "?view=reported", reported.count()),
+            ListTab(_("已停用"), "?view=closed"),
         ],
         filters=[
             SearchFilter(_("名称"), ["name", "name_en"], storable=True),
@@ -94,7 +99,9 @@ def facility_list(request: Request) -> HttpResponse:
         columns=[
             Column(_("名称"), name, sort="name"),
             Column(_("类别"), lambda row: known.get(row.need, ""), sort="need"),
-            Column(_("开放时间"), lambda row: Cell(said(kept(row.hours)), style="wraps")),
+            Column(
+                _("开放时间"), lambda row: Cell(describe_opening_hours(parse_opening_hours(row.hours)), style="wraps")
+            ),
             Column(_("无障碍"), lambda row: row.get_step_free_display()),
             Column(_("最近核实"), "checked_on", sort="checked_on"),
         ],
@@ -105,7 +112,7 @@ def facility_list(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def build_map(request: Request, known: Ground | None, near: Place | None, row: Facility | None) -> Placing | None:
+def build_map(request: Request, known: WalkingMap | None, near: Place | None, row: Facility | None) -> Placing | None:
     """Build the map picker around a facility, or its community if it has no position; None without a map."""
     if known is None:
         return None
@@ -128,7 +135,7 @@ def read_facts(data: dict[str, Any]) -> Facts:
         hours=data["hours"],
         capacity=data["capacity"],
         step_free=data["step_free"],
-        checked_on=local_day(timezone.now()),
+        checked_on=to_local_date(timezone.now()),
     )
 
 
@@ -165,21 +172,21 @@ def pressed(request: Request, form: Any, shown: Placing | None) -> bool:
     return True
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def new(request: Request) -> HttpResponse:
     """Show the form for a new facility, with a map to click its position, and save it."""
     viewer, now = request.viewer, timezone.now()
-    mine = communities_for(viewer, VERB)
+    mine = list_permitted_communities(viewer, VERB)
     asked = request.POST.get("community") or request.GET.get("community", "")
     near = mine.filter(code=asked.replace("\x00", "")).first() or mine.first()
-    shown = build_map(request, ground(now), near, None)
+    shown = build_map(request, load_walking_map(now), near, None)
     first = {"community": near.code if near else "", "need": request.GET.get("need", "")}
     form = FacilityForm(request.POST or None, communities=mine, needs=needs(), mapped=bool(shown), initial=first)
     status = 200
     if not pressed(request, form, shown) and request.method == "POST":
-        status = WRONG
+        status = INVALID_FORM_STATUS
         if form.is_valid():
-            with submit(form):
+            with refusal_as_form_error(form):
                 row = facilities.add_facility(
                     said=read_facts(form.cleaned_data), by=viewer, now=now, key=form.cleaned_data["key"]
                 )

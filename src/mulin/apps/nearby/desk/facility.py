@@ -20,22 +20,26 @@ from mulin.apps.nearby.desk.history import list_facility_history
 from mulin.apps.nearby.forms.desk import CheckForm, ErrandForm, FacilityForm, PictureForm
 from mulin.apps.nearby.rules.points import write_points
 from mulin.core import gate
-from mulin.core.notifications.setback_desk import list_dependents, report_setbacks, watch_action
-from mulin.core.pages import Request, page
+from mulin.core.notifications.setback_desk import (
+    add_dependency_check,
+    build_dependent_rows,
+    warn_of_broken_arrangements,
+)
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Facility, Place
-from mulin.core.places.opening_hours import said
-from mulin.core.places.opening_hours_parser import kept
-from mulin.core.places.queries import communities_for, community_path, community_title
-from mulin.core.places.walking import ground
-from mulin.core.submit import WRONG, rebase, submit
+from mulin.core.places.opening_hours import describe_opening_hours
+from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.queries import get_community_path, get_community_title, list_permitted_communities
+from mulin.core.places.walking import load_walking_map
+from mulin.core.submit import INVALID_FORM_STATUS, refusal_as_form_error, update_form_version
 from mulin.core.workbench import Action, Link, Record, serve_action, serve_record
-from mulin.core.workbench.action_pages import requested_action
+from mulin.core.workbench.action_pages import get_requested_action
 
 
 def get_facility(request: Request, uuid: UUID) -> Facility:
     """Return a facility, raising 404 unless the viewer may change it."""
-    row = gate.get(Facility.objects.all(), request.viewer, "read", uuid=uuid)
-    gate.need(request.viewer, "change", row)
+    row = gate.get_visible_or_404(Facility.objects.all(), request.viewer, "read", uuid=uuid)
+    gate.require_permission(request.viewer, "change", row)
     return row
 
 
@@ -49,8 +53,8 @@ def _build_record(row: Facility) -> Record:
         context=lambda: {
             "facility": row,
             "category": dict(needs()).get(row.need, ""),
-            "community": community_title(row.place_path),
-            "hours": said(kept(row.hours)),
+            "community": get_community_title(row.place_path),
+            "hours": describe_opening_hours(parse_opening_hours(row.hours)),
             "reports": list(row.reports.filter(looked_at=None).order_by("at")),
             "errands": row.errands.all(),
             "pictures": row.pictures.select_related("file"),
@@ -101,34 +105,34 @@ def _build_actions(request: Request, row: Facility) -> dict[str, Action]:
             icon="rotate-ccw",
         ),
     }
-    return actions | {name: watch_action(request, actions[name], row) for name in ("close", "reopen")}
+    return actions | {name: add_dependency_check(request, actions[name], row) for name in ("close", "reopen")}
 
 
 def _edit_facility(request: Request, row: Facility, record: Record) -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
-    home = Place.objects.filter(path=community_path(row.place_path)).first()
-    shown = build_map(request, ground(now), home, row)
+    home = Place.objects.filter(path=get_community_path(row.place_path)).first()
+    shown = build_map(request, load_walking_map(now), home, row)
     first = {name: getattr(row, name) for name in facilities.EDITED}
-    first["hours"] = said(kept(row.hours)) if row.hours else ""
+    first["hours"] = describe_opening_hours(parse_opening_hours(row.hours)) if row.hours else ""
     first |= {"community": home.code if home else "", "based_on": facilities.version(row)}
     first["points"] = write_points([row.point] if row.point else [])
-    mine = communities_for(viewer, VERB)
+    mine = list_permitted_communities(viewer, VERB)
     form = FacilityForm(request.POST or None, communities=mine, needs=needs(), mapped=bool(shown), initial=first)
     status = 200
     if not pressed(request, form, shown) and request.method == "POST":
-        status = WRONG
+        status = INVALID_FORM_STATUS
         if form.is_valid():
             based_on, facts = form.cleaned_data["based_on"], read_facts(form.cleaned_data)
-            with submit(form):
+            with refusal_as_form_error(form):
                 facilities.change_facility(facility=row, said=facts, by=viewer, now=now, based_on=based_on)
                 messages.success(request, _("已保存。"))
-                report_setbacks(request, [row])
+                warn_of_broken_arrangements(request, [row])
                 return redirect(record.url)
-            rebase(form, facilities.version(row))
+            update_form_version(form, facilities.version(row))
     context = {
         "form": form,
         "placing": shown,
-        "dependents": list_dependents(viewer, [row]),
+        "dependents": build_dependent_rows(viewer, [row]),
         "title": _("编辑设施"),
         "button": _("保存"),
         "parent": Link(row.title, record.url),
@@ -136,11 +140,11 @@ def _edit_facility(request: Request, row: Facility, record: Record) -> HttpRespo
     return render(request, "nearby/facility_form.html", context, status=status)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def show_facility(request: Request, uuid: UUID) -> HttpResponse:
     """Show a facility's staff page; a submitted form that names no action edits the facility."""
     row = get_facility(request, uuid)
-    record, name = _build_record(row), requested_action(request)
+    record, name = _build_record(row), get_requested_action(request)
     if name == "edit" or (request.method == "POST" and not name):
         return _edit_facility(request, row, record)
     actions, edit = _build_actions(request, row), Link(_("编辑设施"), f"{record.url}?do=edit", "pencil-line")
@@ -149,14 +153,14 @@ def show_facility(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, record, actions, next_step=next_step, links=links)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def change_facility(request: Request, uuid: UUID, name: str) -> HttpResponse:
     """Serve one action of a facility's staff page at its own URL."""
     row = get_facility(request, uuid)
     return serve_action(request, _build_record(row), _build_actions(request, row)[name])
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def delete_errand(request: Request, uuid: UUID, errand: UUID) -> HttpResponse:
     """Ask for confirmation, then delete one of a facility's errands."""
     row = get_facility(request, uuid)
@@ -170,7 +174,7 @@ def delete_errand(request: Request, uuid: UUID, errand: UUID) -> HttpResponse:
     return serve_action(request, _build_record(row), action)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def delete_picture(request: Request, uuid: UUID, picture: UUID) -> HttpResponse:
     """Ask for confirmation, then delete a facility's photo and its file."""
     row = get_facility(request, uuid)

@@ -25,14 +25,14 @@ from mulin.apps.nearby.rules.paces import OLD, PACES
 from mulin.apps.nearby.table import gap_table
 from mulin.apps.nearby.views.around import asked
 from mulin.core import gate
-from mulin.core.bars import bars
+from mulin.core.bars import render_bar_list
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Facility, Need, Place
-from mulin.core.places.queries import community_path, community_title, full_address
-from mulin.core.places.walking import Ground, ground, on
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import format_full_address, get_community_path, get_community_title
+from mulin.core.places.walking import WalkingMap, build_in_force_filter, load_walking_map
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,
@@ -40,7 +40,7 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
     serve_list,
     serve_record,
@@ -56,20 +56,20 @@ def paths(viewer: Viewer) -> list[str]:
 
 
 def _answer(request: Request, now: datetime) -> Answer | None:
-    known = ground(now)
+    known = load_walking_map(now)
     return circle.answer(known, asked(request).pace) if known else None
 
 
-def _list_faults(known: Ground, viewer: Viewer) -> list[quality.Fault]:
+def _list_faults(known: WalkingMap, viewer: Viewer) -> list[quality.Fault]:
     return [*quality.not_connected(known, viewer), *quality.marks_without_a_way(known, viewer)]
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def overview(request: Request) -> HttpResponse:
     """Show how many residents lack each service, the open error reports and the map's missing data."""
     viewer, now = request.viewer, timezone.now()
-    known, today = _answer(request, now), local_day(now)
-    waiting = gate.visible(Report.objects.filter(looked_at=None), viewer, "list").select_related("facility")
+    known, today = _answer(request, now), to_local_date(now)
+    waiting = gate.filter_visible(Report.objects.filter(looked_at=None), viewer, "list").select_related("facility")
     want, found = asked(request), lacks(known, people.behind(known.ground, now), paths(viewer)) if known else []
     context = {
         "uncounted": UNCOUNTED,
@@ -78,7 +78,7 @@ def overview(request: Request) -> HttpResponse:
         "left_out": quality.list_unplaced_facilities(viewer, today).count() if known and known.ground.unplaced else 0,
         "want": want,
         "paces": PACES.items(),
-        "bars": bars(
+        "bars": render_bar_list(
             (
                 (lack.need.title, lack.people, reverse("nearby:gaps", args=[lack.need.code]) + want.query)
                 for lack in sorted(found, key=lambda lack: -lack.people)
@@ -89,7 +89,9 @@ def overview(request: Request) -> HttpResponse:
         "total": found[0].total if found else 0,
         "reports": waiting.order_by("at")[:8],
         "reported": waiting.values("facility").distinct().count(),
-        "facilities": Facility.objects.filter(viewer.build_scope_filter(VERB)).filter(on(today)).count(),
+        "facilities": Facility.objects.filter(viewer.build_scope_filter(VERB))
+        .filter(build_in_force_filter(today))
+        .count(),
         "unconnected": len(_list_faults(known.ground, viewer)) if known else 0,
         "nowhere": quality.buildings_without_a_point(viewer).count(),
         "to_ask": quality.to_ask(viewer, today).count(),
@@ -104,11 +106,11 @@ def _need(known: Answer, code: str) -> Need:
     return found
 
 
-def _list_paces() -> list[ListView]:
-    return [ListView(name, "?" if code == OLD else f"?pace={code}") for code, name in PACES.items()]
+def _list_paces() -> list[ListTab]:
+    return [ListTab(name, "?" if code == OLD else f"?pace={code}") for code, name in PACES.items()]
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def gap_list(request: Request, need: str) -> HttpResponse:
     """List the compounds that have no facility of one kind within a ten-minute walk."""
     viewer, now, query = request.viewer, timezone.now(), asked(request).query
@@ -121,13 +123,13 @@ def gap_list(request: Request, need: str) -> HttpResponse:
 
     def name(gap: Gap) -> Cell:
         part = parts[gap.part]
-        return Cell(part.title, reverse("nearby:gap", args=[need, part.uuid]) + query, community_title(gap.part))
+        return Cell(part.title, reverse("nearby:gap", args=[need, part.uuid]) + query, get_community_title(gap.part))
 
     def straight(gap: Gap) -> Cell:
         text = _("%(m)s 米") % {"m": gap.straight_m} if gap.straight_m >= 0 else "—"
         return Cell(text, tags=((_("需绕行"), "gold"),) if gap.walled else ())
 
-    homes = {community_path(gap.part): community_title(gap.part) for gap in found}
+    homes = {get_community_path(gap.part): get_community_title(gap.part) for gap in found}
     n = sum(gap.people for gap in found)
     listing = Listing(
         title=_("服务盲区：%(need)s") % {"need": wanted.title},
@@ -140,7 +142,7 @@ def gap_list(request: Request, need: str) -> HttpResponse:
                 "community",
                 _("社区"),
                 sorted(homes.items()),
-                apply=lambda rows, ticked: [gap for gap in rows if community_path(gap.part) in ticked],
+                apply=lambda rows, ticked: [gap for gap in rows if get_community_path(gap.part) in ticked],
             )
         ]
         if len(homes) > 1
@@ -161,14 +163,16 @@ def gap_list(request: Request, need: str) -> HttpResponse:
     return serve_list(request, listing, "nearby/gap_list.html", {"left_out": left_out})
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
     """Show one underserved compound: its buildings, the nearest facility, and the effect of a new gate."""
     viewer, now = request.viewer, timezone.now()
     if (known := _answer(request, now)) is None:
         return render(request, "nearby/no_ways.html")
     wanted = _need(known, need)
-    part = gate.get(Place.objects.filter(viewer.build_scope_filter(VERB, "path")), viewer, "read", uuid=uuid)
+    part = gate.get_visible_or_404(
+        Place.objects.filter(viewer.build_scope_filter(VERB, "path")), viewer, "read", uuid=uuid
+    )
     mine = people.behind(known.ground, now)
     found = next((one for one in gaps(known, mine, [part.path], need) if one.part == part.path), None)
     through = gates.try_gate(known, mine, found, need) if found else None
@@ -191,7 +195,7 @@ def gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
     query = asked(request).query
     parent = Link(_("服务盲区：%(need)s") % {"need": wanted.title}, reverse("nearby:gaps", args=[need]) + query)
     record = Record(
-        title=full_address(part),
+        title=format_full_address(part),
         url=request.path + query,
         parent=parent,
         template="nearby/gap.html",
@@ -206,7 +210,7 @@ def gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
 
 
 def _link_facility(row: Facility) -> Cell:
-    return Cell(row.title, reverse("nearby:keep", args=[row.uuid]), community_title(row.place_path))
+    return Cell(row.title, reverse("nearby:keep", args=[row.uuid]), get_community_title(row.place_path))
 
 
 def _list_unknown_facts(row: Facility) -> Cell:
@@ -214,10 +218,10 @@ def _list_unknown_facts(row: Facility) -> Cell:
     return Cell(_("、").join(missing))
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def map_quality(request: Request) -> HttpResponse:
     """List the map's missing or doubtful data in four tabs."""
-    viewer, known, today = request.viewer, ground(timezone.now()), local_day(timezone.now())
+    viewer, known, today = request.viewer, load_walking_map(timezone.now()), to_local_date(timezone.now())
     if paged := next((name for name in ("ask", "nowhere") if name in request.GET), ""):  # an address of the old page
         return redirect(f"{request.path}?{urlencode({'view': paged, 'page': request.GET[paged]})}")
     faults, unplaced = _list_faults(known, viewer) if known else [], quality.list_unplaced_facilities(viewer, today)
@@ -225,7 +229,7 @@ def map_quality(request: Request) -> HttpResponse:
     places = {row.path: row for row in Place.objects.filter(path__in=[fault.path for fault in faults if fault.path])}
 
     def name_place(place: Place) -> Cell:
-        return Cell(place.title, note=f"{community_title(place.path)} · {place.path}")
+        return Cell(place.title, note=f"{get_community_title(place.path)} · {place.path}")
 
     def link_placing(row: Place | Facility) -> Cell:
         return Cell(_("在地图上定位"), f"{reverse('nearby:place')}?row={row.uuid}", style="link")
@@ -247,7 +251,7 @@ def map_quality(request: Request) -> HttpResponse:
             nowhere,
             [
                 Column(gettext_lazy("楼栋"), name_place, sort="path"),
-                Column(gettext_lazy("社区"), lambda row: community_title(row.path)),
+                Column(gettext_lazy("社区"), lambda row: get_community_title(row.path)),
                 *placing,
             ],
         ),
@@ -275,10 +279,10 @@ def map_quality(request: Request) -> HttpResponse:
         rows=rows,
         columns=columns,
         views=[
-            ListView(_("未接入路网"), "?", len(faults)),
-            ListView(_("楼栋缺坐标"), "?view=nowhere", nowhere.count()),
-            ListView(_("设施缺坐标"), "?view=unplaced", unplaced.count()),
-            ListView(_("设施待核实"), "?view=ask", to_ask.count()),
+            ListTab(_("未接入路网"), "?", len(faults)),
+            ListTab(_("楼栋缺坐标"), "?view=nowhere", nowhere.count()),
+            ListTab(_("设施缺坐标"), "?view=unplaced", unplaced.count()),
+            ListTab(_("设施待核实"), "?view=ask", to_ask.count()),
         ],
         export=Export(NOBODY),
         primary=Link(_("标注小路"), reverse("nearby:mark", args=["path"]), "plus") if known else "",

@@ -41,7 +41,7 @@ def list_facility_history(facility: Facility) -> list[TimelineItem]:
     """Return a facility's timeline, newest first; an imported facility's begins with its source."""
     rows = Entry.objects.filter(thread__kind=KIND, verb__in=STEPS, payload__contains=str(facility.uuid))
     entries = list(rows.order_by("-seq")[:NEWEST])
-    names, items = naming.names(entry.actor for entry in entries), []
+    names, items = naming.get_public_actor_names(entry.actor for entry in entries), []
     for entry in entries:
         title, icon, fact = STEPS[entry.verb]
         text, tone = _describe(fact, json.loads(entry.payload)), "gold" if fact == "what" else ""

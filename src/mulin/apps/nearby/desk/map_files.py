@@ -23,17 +23,17 @@ from mulin.apps.nearby.rules.points import read_points
 from mulin.core import gate, storage
 from mulin.core.gate import Viewer
 from mulin.core.jobs.models import Job
-from mulin.core.pages import Request, allow_large_file, page
-from mulin.core.places.coordinates import Coordinates
+from mulin.core.pages import Request, allow_large_file, declare_page_access
+from mulin.core.places.coordinates import CoordinateSystem
 from mulin.core.places.models import Survey
-from mulin.core.places.queries import street
+from mulin.core.places.queries import find_subdistrict
 from mulin.core.workbench import Action, Link, Record, serve_record
 
 NEWEST = 20
 
 
 def _find_job(row: MapFile, viewer: Viewer) -> Job | None:
-    return gate.visible(Job.objects.filter(key=map_files.build_job_key(row)), viewer, "list").first()
+    return gate.filter_visible(Job.objects.filter(key=map_files.build_job_key(row)), viewer, "list").first()
 
 
 def _find_progress(row: MapFile, viewer: Viewer) -> str:
@@ -47,12 +47,14 @@ def _refuse_large_file(request: Request) -> HttpResponse:
 
 
 @allow_large_file(map_files.MEGABYTES, _refuse_large_file)
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def show_maps(request: Request) -> HttpResponse:
     """Show the map in use and the uploaded map files."""
-    viewer, whole = request.viewer, street()
+    viewer, whole = request.viewer, find_subdistrict()
     current = Survey.objects.defer("data").order_by("-pk").first()
-    files = gate.visible(MapFile.objects.defer("data", "settlements", "features").order_by("-pk"), viewer, "list")
+    files = gate.filter_visible(
+        MapFile.objects.defer("data", "settlements", "features").order_by("-pk"), viewer, "list"
+    )
     actions = {}
     if whole and viewer.can(VERB, whole.path):
         how: dict[str, Any] = {"place": whole, "by": viewer, "now": timezone.now()}
@@ -83,15 +85,15 @@ def show_maps(request: Request) -> HttpResponse:
     return serve_record(request, record, actions, next_step="upload")
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
     """Show the preview of an uploaded map, or what is wrong with it."""
     viewer, listed = request.viewer, reverse("nearby:maps")
-    row = gate.get(MapFile.objects.all(), viewer, "read", uuid=uuid)
+    row = gate.get_visible_or_404(MapFile.objects.all(), viewer, "read", uuid=uuid)
     how: dict[str, Any] = {"row": row, "by": viewer, "now": timezone.now()}
     unused = row.survey_id is None
     area = {"where": row.where, "radius_km": row.radius_km}
-    area["coordinates"] = Coordinates.WGS84 if read_points(row.where) else ""
+    area["coordinates"] = CoordinateSystem.WGS84 if read_points(row.where) else ""
 
     def adopt(form: VersionForm) -> str:
         map_files.adopt_map(based_on=form.cleaned_data["seen"], **how)
@@ -115,7 +117,7 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
             _("调整范围"),
             lambda form: _find_progress(map_files.clip_again(**form.cleaned_data, **how), viewer),
             partial(AreaForm, initial=area),
-            offered=unused and row.state != MapFile.BROKEN and storage.get_size(row.stored_as) > 0,
+            offered=unused and row.state != MapFile.BROKEN and storage.get_file_size(row.stored_as) > 0,
             note=_("不用重新上传，按新的范围再读一遍。"),
             success="",
             icon="map-pin",

@@ -21,17 +21,18 @@ from mulin.apps.nearby.forms.desk import MarkForm
 from mulin.apps.nearby.queries.mark_preview import preview
 from mulin.core import gate
 from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.models import EditKind, Place, WayEdit
-from mulin.core.places.opening_hours import said
-from mulin.core.places.opening_hours_parser import kept
-from mulin.core.places.queries import communities_for, community_title
-from mulin.core.places.walking import ground, on
-from mulin.core.records.days import local_day
-from mulin.core.submit import WRONG, submit
+from mulin.core.places.opening_hours import describe_opening_hours
+from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.queries import get_community_title, list_permitted_communities
+from mulin.core.places.walking import build_in_force_filter, load_walking_map
+from mulin.core.records.days import to_local_date
+from mulin.core.submit import INVALID_FORM_STATUS, refusal_as_form_error
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Cell,
     ChoiceFilter,
     Column,
@@ -39,7 +40,6 @@ from mulin.core.workbench import (
     Link,
     Listing,
     SearchFilter,
-    Subject,
     serve_action,
     serve_list,
 )
@@ -51,11 +51,13 @@ def _name_mark(row: WayEdit) -> str:
     return f"{row.get_kind_display()} {row.name}".strip()
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def mark_list(request: Request) -> HttpResponse:
     """List the map corrections in force today."""
     viewer = request.viewer
-    rows = WayEdit.objects.filter(viewer.build_scope_filter(VERB)).filter(on(local_day(timezone.now())))
+    rows = WayEdit.objects.filter(viewer.build_scope_filter(VERB)).filter(
+        build_in_force_filter(to_local_date(timezone.now()))
+    )
     listing = Listing(
         title=gettext_lazy("路网标注"),
         subtitle=_("地图上没有的门、小路、坡道和施工"),
@@ -69,10 +71,12 @@ def mark_list(request: Request) -> HttpResponse:
         columns=[
             Column(
                 gettext_lazy("标注"),
-                lambda row: Cell(_name_mark(row), note=said(kept(row.hours)) if row.hours else ""),
+                lambda row: Cell(
+                    _name_mark(row), note=describe_opening_hours(parse_opening_hours(row.hours)) if row.hours else ""
+                ),
                 sort="kind",
             ),
-            Column(gettext_lazy("社区"), lambda row: community_title(row.place_path), sort="place_path"),
+            Column(gettext_lazy("社区"), lambda row: get_community_title(row.place_path), sort="place_path"),
             Column(gettext_lazy("信息来源"), lambda row: Cell(row.source, style="wraps")),
             Column(gettext_lazy("开始日期"), "starts_on", sort="starts_on"),
             Column(gettext_lazy("结束日期"), "ends_on", sort="ends_on"),
@@ -87,11 +91,11 @@ def mark_list(request: Request) -> HttpResponse:
     return serve_list(request, listing, "nearby/marks.html", {"kinds": EditKind.choices})
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def new(request: Request, kind: str) -> HttpResponse:
     """Show the form for a map correction, preview its effect on walking times, and save it."""
     viewer, now = request.viewer, timezone.now()
-    known, mine = ground(now), communities_for(viewer, VERB)
+    known, mine = load_walking_map(now), list_permitted_communities(viewer, VERB)
     if kind not in EditKind.values:
         raise Http404
     if known is None:
@@ -106,11 +110,11 @@ def new(request: Request, kind: str) -> HttpResponse:
     # The button carries what was previewed, so a point or hour changed afterwards is previewed again.
     seen = "|".join(form.data.get(name, "") for name in ("points", "hours", "steps"))
     if not only_the_map and request.method == "POST":
-        status = WRONG
+        status = INVALID_FORM_STATUS
         if form.is_valid():
             data = form.cleaned_data
             home = data.pop("community")
-            with submit(form):
+            with refusal_as_form_error(form):
                 asked = {name: data[name] for name in ("hours", "steps") if name in data}
                 marks.check_points(kind, data["points"])
                 effect = preview(known, WayEdit(kind=kind, points=json.dumps(data["points"]), **asked), now=now)
@@ -127,11 +131,11 @@ def new(request: Request, kind: str) -> HttpResponse:
     return render(request, "nearby/mark_new.html", context, status=status)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def end(request: Request, uuid: UUID) -> HttpResponse:
     """Ask for confirmation, then end a map correction."""
-    row = gate.get(WayEdit.objects.all(), request.viewer, "read", uuid=uuid)
-    gate.need(request.viewer, "change", row)
+    row = gate.get_visible_or_404(WayEdit.objects.all(), request.viewer, "read", uuid=uuid)
+    gate.require_permission(request.viewer, "change", row)
     action = Action(
         _("删除标注"),
         lambda _form: marks.unmark(row=row, by=request.viewer, now=timezone.now()),
@@ -139,5 +143,5 @@ def end(request: Request, uuid: UUID) -> HttpResponse:
         success=_("已删除。"),
     )
     return serve_action(
-        request, Subject(title=_("路网标注"), url=reverse("nearby:marks"), parent=link_overview()), action
+        request, ActionSubject(title=_("路网标注"), url=reverse("nearby:marks"), parent=link_overview()), action
     )

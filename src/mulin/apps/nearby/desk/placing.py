@@ -19,9 +19,9 @@ from mulin.apps.nearby import map_svg
 from mulin.apps.nearby.rules.drawing import SIZE, Frame
 from mulin.apps.nearby.rules.points import Point, read_points, write_points
 from mulin.core.places.models import Place
-from mulin.core.places.queries import point_of_door
-from mulin.core.places.walking import Ground
-from mulin.core.refusals import need
+from mulin.core.places.queries import geocode_address
+from mulin.core.places.walking import WalkingMap
+from mulin.core.refusals import require
 
 WIDE = (280, 560)  # pixels of the picture on a phone and on a desk: the browser sends pixels
 LEAST, MOST, START = 60, 3000, 250  # metres from the middle to the edge
@@ -32,7 +32,7 @@ DEGREES = re.compile(r"\d\.\d|\d{3}\s*[,，]")  # 3 12 is a door, though it coul
 class Placing:
     """The state of a form's clickable map: visible area and clicked points; `many` allows a whole path."""
 
-    ground: Ground
+    ground: WalkingMap
     middle: Point
     half: int
     points: list[Point]
@@ -67,8 +67,8 @@ class Placing:
         points = []
         for part in parts:
             degrees = read_points(part) if DEGREES.search(part) else None
-            points += degrees or [point_of_door(within, part)]
-        need(self.many or len(points) == 1, _("这里只写一处。"))
+            points += degrees or [geocode_address(within, part)]
+        require(self.many or len(points) == 1, _("这里只写一处。"))
         self.points, self.middle = points, points[-1]
         return True
 
@@ -94,7 +94,7 @@ class Placing:
         return False
 
 
-def find_middle(ground: Ground, place: Place | None) -> Point:
+def find_middle(ground: WalkingMap, place: Place | None) -> Point:
     """Return a place's own point, else the median of its placed buildings, else the network's origin."""
     if place and place.lon_e7 is not None and place.lat_e7 is not None:
         return place.lon_e7, place.lat_e7
@@ -105,7 +105,7 @@ def find_middle(ground: Ground, place: Place | None) -> Point:
 
 
 def placing(
-    ground: Ground, data: Mapping[str, str], *, start: Point, points: list[Point], many: bool = False
+    ground: WalkingMap, data: Mapping[str, str], *, start: Point, points: list[Point], many: bool = False
 ) -> Placing:
     """Build the map picker from submitted form data, or in its initial state."""
     middle = read_points(data.get("at", "")) or [start]

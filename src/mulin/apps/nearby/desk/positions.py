@@ -20,13 +20,13 @@ from mulin.apps.nearby.desk.placing import Placing, find_middle, placing
 from mulin.apps.nearby.rules.points import Point, read_points
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Facility, Kind, Place
-from mulin.core.places.queries import community_of, community_path
-from mulin.core.places.walking import ground, on
-from mulin.core.records.days import local_day
-from mulin.core.refusals import attempt, need
-from mulin.core.submit import WRONG
+from mulin.core.places.queries import find_community_of_path, get_community_path
+from mulin.core.places.walking import build_in_force_filter, load_walking_map
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import catch_refusal, require
+from mulin.core.submit import INVALID_FORM_STATUS
 
 Row = Place | Facility
 DIRECTIONS = {"north": (0, 1), "south": (0, -1), "east": (1, 0), "west": (-1, 0)}
@@ -40,10 +40,10 @@ def _list_rows(viewer: Viewer, today: date) -> list[Row]:
     )
     # Ordering by length first puts building 2 before building 10.
     buildings = buildings.defer("shape", "parent__shape").order_by("parent__path", Length("code"), "code")
-    facilities = Facility.objects.filter(viewer.build_scope_filter(VERB), on(today)).order_by(
+    facilities = Facility.objects.filter(viewer.build_scope_filter(VERB), build_in_force_filter(today)).order_by(
         "place_path", "need", "pk"
     )
-    return [*gate.visible(buildings, viewer, "list"), *gate.visible(facilities, viewer, "list")]
+    return [*gate.filter_visible(buildings, viewer, "list"), *gate.filter_visible(facilities, viewer, "list")]
 
 
 def _get_point(row: Row) -> Point | None:
@@ -51,7 +51,7 @@ def _get_point(row: Row) -> Point | None:
 
 
 def _get_home(row: Row) -> str:
-    return community_path(row.path if isinstance(row, Place) else row.place_path)
+    return get_community_path(row.path if isinstance(row, Place) else row.place_path)
 
 
 def _name_row(row: Row) -> str:
@@ -77,13 +77,13 @@ def _save_point(row: Row, point: Point | None, viewer: Viewer) -> None:
         place_facility(facility=row, point=point, by=viewer, now=timezone.now())
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def place_row(request: Request) -> HttpResponse:
     """Show one building or facility on the map; saving leads to the next one without a position."""
     viewer, now, sent = request.viewer, timezone.now(), request.POST
-    if (known := ground(now)) is None:
+    if (known := load_walking_map(now)) is None:
         return render(request, "nearby/no_ways.html")
-    rows, asked = _list_rows(viewer, local_day(now)), request.GET.get("row", "")
+    rows, asked = _list_rows(viewer, to_local_date(now)), request.GET.get("row", "")
     waiting = [one for one in rows if not _get_point(one)]
     row = next((one for one in rows if str(one.uuid) == asked), None) if asked else next(iter(waiting or rows), None)
     if row is None and asked:
@@ -93,9 +93,9 @@ def place_row(request: Request) -> HttpResponse:
         return redirect("nearby:overview")
     point, at = _get_point(row), rows.index(row)
     following = next((one for one in (*rows[at + 1 :], *rows[:at]) if not _get_point(one)), None)
-    start = point or find_middle(known, community_of(_get_home(row)))
+    start = point or find_middle(known, find_community_of_path(_get_home(row)))
     shown = placing(known, sent or request.GET, start=start, points=[point] if point else [])
-    with attempt() as tried:
+    with catch_refusal() as tried:
         if sent.get("move") in DIRECTIONS:
             _move_pin(shown, sent["move"])
         elif shown.apply_map_input(sent):
@@ -106,7 +106,7 @@ def place_row(request: Request) -> HttpResponse:
             messages.success(request, _("已取消定位：%(name)s。") % {"name": _name_row(row)})
             return redirect(_build_url(row, at=shown.at, half=shown.half))
         elif request.method == "POST":
-            need(len(read_points(sent.get("points", "")) or []) == 1, _("请先在地图上点一下，再保存。"))
+            require(len(read_points(sent.get("points", "")) or []) == 1, _("请先在地图上点一下，再保存。"))
             _save_point(row, shown.points[0], viewer)
             messages.success(request, _("已定位：%(name)s。") % {"name": _name_row(row)})
             if following is None:
@@ -124,4 +124,4 @@ def place_row(request: Request) -> HttpResponse:
         "neighbours": [(one, _name_row(one), _get_point(one)) for one in rows if _get_home(one) == _get_home(row)],
         "credit": known.credit,
     }
-    return render(request, "nearby/place.html", context, status=WRONG if tried.refusal else 200)
+    return render(request, "nearby/place.html", context, status=INVALID_FORM_STATUS if tried.refusal else 200)

@@ -30,16 +30,16 @@ from mulin.core import gate
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.jobs.models import Job
-from mulin.core.meetings.actions import add_item
+from mulin.core.meetings.actions import add_agenda_item
 from mulin.core.meetings.models import Meeting
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.address import LONGEST
 from mulin.core.places.models import Place
-from mulin.core.places.queries import places_for, point_of_door
-from mulin.core.places.walking import Ground, ground
-from mulin.core.records.days import local_day
-from mulin.core.refusals import attempt
-from mulin.core.submit import WRONG, press, submit
+from mulin.core.places.queries import geocode_address, list_permitted_places
+from mulin.core.places.walking import WalkingMap, load_walking_map
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import catch_refusal
+from mulin.core.submit import INVALID_FORM_STATUS, refusal_as_form_error, refusal_as_message
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -49,7 +49,7 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
     SearchFilter,
     serve_action,
@@ -75,10 +75,10 @@ def link_studies() -> Link:
     return Link(_("选址测算"), reverse("nearby:studies"))
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def studies(request: Request) -> HttpResponse:
     """List the siting studies and room plans, newest first."""
-    rows = gate.visible(Study.objects.order_by("-pk"), request.viewer, "desk").select_related("thread", "place")
+    rows = gate.filter_visible(Study.objects.order_by("-pk"), request.viewer, "desk").select_related("thread", "place")
     listing = Listing(
         title=gettext_lazy("选址测算"),
         subtitle=_("新设施放在哪里，服务中心里设哪些房间"),
@@ -86,9 +86,9 @@ def studies(request: Request) -> HttpResponse:
         rows=rows.defer("proof", "answer"),
         prepare=titled,
         views=[
-            ListView(_("全部")),
-            ListView(_("设施选址"), f"?kind={rules.SITING}"),
-            ListView(_("中心功能配置"), f"?kind={rules.ROOMS}"),
+            ListTab(_("全部")),
+            ListTab(_("设施选址"), f"?kind={rules.SITING}"),
+            ListTab(_("中心功能配置"), f"?kind={rules.ROOMS}"),
         ],
         filters=[
             SearchFilter(_("名称或编号"), ["thread__title", "thread__number"], storable=True),
@@ -108,7 +108,7 @@ def studies(request: Request) -> HttpResponse:
                 gettext_lazy("状态"),
                 lambda row: Cell(rules.STATES[row[0].thread.state], style=STYLES[row[0].thread.state]),
             ),
-            Column(gettext_lazy("发起日期"), lambda row: local_day(row[0].asked_at), sort="asked_at"),
+            Column(gettext_lazy("发起日期"), lambda row: to_local_date(row[0].asked_at), sort="asked_at"),
         ],
         export=Export(NOBODY),
         links=[Link(_("测算中心功能"), reverse("nearby:new_centre"), "building-2")],
@@ -124,35 +124,35 @@ def _job(number: str) -> Job | None:
 def onward(request: Request, study: Study) -> HttpResponse:
     """Redirect to the progress page of a study's job if the viewer may see it, else to the study."""
     job = _job(study.thread.number)
-    if job and gate.may(request.viewer, "read", job):
+    if job and gate.has_permission(request.viewer, "read", job):
         return redirect("jobs:progress", job.uuid)
     return redirect("nearby:study", study.thread.number)
 
 
-def whole_map(request: Request, known: Ground, first: Place | None, *, many: bool) -> Placing:
+def whole_map(request: Request, known: WalkingMap, first: Place | None, *, many: bool) -> Placing:
     """Build a map picker that starts zoomed out to 3 km across."""
     data = request.POST.dict()
     return placing(known, {"half": str(WIDE), **data}, start=find_middle(known, first), points=[], many=many)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def new(request: Request) -> HttpResponse:
     """Show the form for a siting study (what, for whom, by which objective) and start it."""
     viewer, now = request.viewer, timezone.now()
-    known = ground(now)
+    known = load_walking_map(now)
     if known is None:
         return render(request, "nearby/no_ways.html")
-    places = places_for(viewer, VERB)
+    places = list_permitted_places(viewer, VERB)
     first = places.first()
     shown = whole_map(request, known, first, many=True)
     begun = {"need": request.GET.get("need", ""), "place": first.code if first else ""}
     form = StudyForm(request.POST or None, needs=needs(), places=places, initial=begun)
     status = 200
     if not pressed(request, form, shown) and request.method == "POST":
-        status = WRONG
+        status = INVALID_FORM_STATUS
         if form.is_valid():
             said = form.cleaned_data
-            with submit(form):
+            with refusal_as_form_error(form):
                 study = siting.ask(asked=form.question(), place=said["place"], by=viewer, now=now, key=said["key"])
                 return onward(request, study)
     context = {
@@ -167,7 +167,7 @@ def new(request: Request) -> HttpResponse:
 
 def _study(request: Request, number: str) -> Study:
     rows = Study.objects.select_related("thread", "place").defer("proof")
-    return gate.get(rows, request.viewer, "desk", thread__number=number)
+    return gate.get_visible_or_404(rows, request.viewer, "desk", thread__number=number)
 
 
 def _build_record(row: Study) -> Record:
@@ -199,14 +199,14 @@ def _build_actions(viewer: Viewer, row: Study) -> dict[str, Action]:
         "show": Action(
             _("公开结果"),
             lambda _form: siting.show(number=number, by=viewer, now=now),
-            offered=bool(row.answer) and not row.thread.public and gate.may(viewer, "show", row),
+            offered=bool(row.answer) and not row.thread.public and gate.has_permission(viewer, "show", row),
             note=_("公开以后人人可以查看，并记入公开台账，不能撤回。"),
             success=_("已公开。"),
             icon="megaphone",
         ),
         "agenda": Action(
             _("列入会议议题"),
-            lambda form: add_item(
+            lambda form: add_agenda_item(
                 number=form.cleaned_data["meeting"],
                 title=row.thread.title,
                 about=number,
@@ -223,7 +223,7 @@ def _build_actions(viewer: Viewer, row: Study) -> dict[str, Action]:
     }
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def study(request: Request, number: str) -> HttpResponse:
     """Show a study's result and its actions to staff."""
     viewer, row = request.viewer, _study(request, number)
@@ -242,14 +242,14 @@ def _meetings(viewer: Viewer, row: Study) -> QuerySet[Meeting]:
     )
 
 
-@page(verb=siting.SHOW, post=True)
+@declare_page_access(verb=siting.SHOW, post=True)
 def change_study(request: Request, number: str, name: str) -> HttpResponse:
     """Serve one action of a study's staff page at its own URL."""
     row = _study(request, number)
     return serve_action(request, _build_record(row), _build_actions(request.viewer, row)[name])
 
 
-@page(verb=VERB, get=False, post=True)
+@declare_page_access(verb=VERB, get=False, post=True)
 def again(request: Request, number: str) -> HttpResponse:
     """Start a new study of the same question with a site required or excluded, or a facility removed."""
     viewer, row, form = request.viewer, _study(request, number), ChangeForm(request.POST)
@@ -262,18 +262,18 @@ def again(request: Request, number: str) -> HttpResponse:
         name: tuple(one for one in getattr(asked, name) if one != site) for name in ("must", "never", "gone")
     }
     rest[form.cleaned_data["change"]] += (site,)
-    with press(request):
+    with refusal_as_message(request):
         key = form.cleaned_data["key"]
         study = siting.ask(asked=replace(asked, **rest), place=row.place, by=viewer, now=timezone.now(), key=key)
         return onward(request, study)
     return redirect("nearby:study", number)
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def tried(request: Request, number: str, site: int) -> HttpResponse:
     """Show how walking times change when one of a study's sites is moved by hand."""
     row, now = _study(request, number), timezone.now()
-    known, found = ground(now), json.loads(row.answer or '{"sites":[]}')
+    known, found = load_walking_map(now), json.loads(row.answer or '{"sites":[]}')
     if not 1 <= site <= len(found["sites"]):
         raise Http404
     if known is None:
@@ -281,9 +281,9 @@ def tried(request: Request, number: str, site: int) -> HttpResponse:
     start = tuple(found["sites"][site - 1]["at"])
     shown = placing(known, request.GET, start=start, points=[start])
     door = request.GET.get("door", "").replace("\x00", "")[:LONGEST]
-    with attempt() as sought:
+    with catch_refusal() as sought:
         if not shown.apply_map_input(request.GET) and door.strip():
-            shown.points = [point_of_door(row.place.path, door)]
+            shown.points = [geocode_address(row.place.path, door)]
             shown.middle = shown.points[0]
     lon, lat = shown.points[0] if shown.points else start
     context = told(row, now, everybody=False) | {

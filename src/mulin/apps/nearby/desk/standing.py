@@ -10,22 +10,22 @@ from mulin.apps.nearby.queries import circle, people
 from mulin.apps.nearby.queries.standing import by_community, changes, reached, within, year
 from mulin.apps.nearby.rules.ages import AGES
 from mulin.apps.nearby.rules.paces import PACES
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import communities, community_title
-from mulin.core.places.walking import ground
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import get_community_title, list_communities
+from mulin.core.places.walking import load_walking_map
 
 SIDE_BY_SIDE = ("old", "adult", "wheelchair")
 NEWEST = 12
 
 
-@page(verb="office.see")
+@declare_page_access(verb="office.see")
 def standing(request: Request) -> HttpResponse:
     """Show how many everyday needs lie within a ten-minute walk, by community, age and pace."""
     now = timezone.now()
-    known = ground(now)
+    known = load_walking_map(now)
     if known is None:
         return render(request, "nearby/no_ways.html")
-    places = list(communities())
+    places = list(list_communities())
     paths = [place.path for place in places]
     by_age = people.behind(known, now)
     age = request.GET.get("age", "")
@@ -55,7 +55,7 @@ def standing(request: Request) -> HttpResponse:
             for number, (_youngest, name) in enumerate(AGES)
         ],
         "past": past,
-        "changes": [(row, community_title(row.place_path)) for row in changes(past[0].day, known.day)[:NEWEST]],
+        "changes": [(row, get_community_title(row.place_path)) for row in changes(past[0].day, known.day)[:NEWEST]],
         "today": known.day,
         "left_out": len(known.unplaced),
     }

@@ -10,14 +10,14 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.nearby.rules.points import read_points
 from mulin.core import typed
-from mulin.core.fields import DayField, PhoneField, ReadField, TokenForm, WholeField
-from mulin.core.places.choosing import WithCommunities
+from mulin.core.fields import DayField, ParsedTextField, PhoneField, TokenForm, WholeNumberField
+from mulin.core.places.choosing import CommunityChoicesMixin
 from mulin.core.places.models import Place, StepFree
-from mulin.core.places.opening_hours import said
-from mulin.core.places.opening_hours_parser import LONGEST, kept
+from mulin.core.places.opening_hours import describe_opening_hours
+from mulin.core.places.opening_hours_parser import LONGEST, parse_opening_hours
 
 
-class HoursField(ReadField):
+class HoursField(ParsedTextField):
     """A form field for opening hours in everyday wording, which rejects text it cannot parse."""
 
     def __init__(self, **kwargs: Any) -> None:
@@ -27,18 +27,18 @@ class HoursField(ReadField):
 
     def read(self, text: str) -> str:
         """Parse opening hours into the short form that is stored."""
-        hours = kept(text)
+        hours = parse_opening_hours(text)
         return hours.text if hours else ""
 
     def describe(self, text: str, value: str) -> str:
         """Return the hours as pages will word them, or nothing if they were typed that way."""
-        words = said(kept(value))
+        words = describe_opening_hours(parse_opening_hours(value))
         return "" if _spelling(text) in (_spelling(words), _spelling(value)) else words
 
 
 def _spelling(hours: str) -> list[str]:
     """Return the days and numbers in opening hours, ignoring punctuation and leading zeros."""
-    same = re.sub(r"(?<=\d) ?[至到]|每天", " ", typed.plain(hours)).replace("到", "至")
+    same = re.sub(r"(?<=\d) ?[至到]|每天", " ", typed.normalize_input(hours)).replace("到", "至")
     return [part.lstrip("0") for part in re.findall(r"\d+|[^\W\d]", same.lower())]
 
 
@@ -61,7 +61,7 @@ class PointsField(forms.CharField):
         return points
 
 
-class PlacedForm(WithCommunities, TokenForm):
+class PlacedForm(CommunityChoicesMixin, TokenForm):
     """The base form for anything on a community's map, with the community and the information's source."""
 
     community: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
@@ -79,7 +79,7 @@ class FacilityForm(PlacedForm):
     phone = PhoneField()
     hours = HoursField()
     step_free = forms.ChoiceField(label=_("无障碍"), choices=StepFree.choices, required=False)
-    capacity = WholeField(
+    capacity = WholeNumberField(
         label=_("容纳人数"), required=False, min_value=1, max_value=100_000, help_text=_("不知道就空着")
     )
     points = PointsField(required=False)

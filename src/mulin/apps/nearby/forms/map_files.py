@@ -10,9 +10,9 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.nearby.actions.map_files import MEGABYTES, TOO_LARGE
 from mulin.apps.nearby.rules.points import read_points, write_points
-from mulin.core.fields import TokenForm, WholeField
-from mulin.core.places.coordinates import Coordinates, to_wgs84
-from mulin.core.typed import plain
+from mulin.core.fields import TokenForm, WholeNumberField
+from mulin.core.places.coordinates import CoordinateSystem, convert_to_wgs84
+from mulin.core.typed import normalize_input
 
 
 class AreaForm(forms.Form):
@@ -25,14 +25,14 @@ class AreaForm(forms.Form):
         help_text=_("写附近的镇、村或街道名，或者街道中心的经纬度（像 120.1551,30.2741）。空着就自动找"),
     )
     coordinates = forms.ChoiceField(
-        label=_("经纬度是从哪家地图抄的"), required=False, choices=[("", _("没有写经纬度")), *Coordinates.choices]
+        label=_("经纬度是从哪家地图抄的"), required=False, choices=[("", _("没有写经纬度")), *CoordinateSystem.choices]
     )
-    radius_km = WholeField(label=_("从中心往四周取几公里"), min_value=1, max_value=15, initial=3)
+    radius_km = WholeNumberField(label=_("从中心往四周取几公里"), min_value=1, max_value=15, initial=3)
 
     def clean(self) -> dict[str, Any]:
         """Parse coordinates in either order and convert them from their source map's system to WGS-84."""
         data: dict[str, Any] = super().clean() or {}
-        text, source = plain(data.get("where", "")), data.pop("coordinates", "")
+        text, source = normalize_input(data.get("where", "")), data.pop("coordinates", "")
         if not re.fullmatch(r"[-\d.,\s]+", text):
             return data
         points = read_points(text) or read_points(",".join(reversed(re.split(r"[,\s]+", text))))
@@ -41,7 +41,7 @@ class AreaForm(forms.Form):
         elif not source:
             self.add_error("coordinates", _("请选经纬度是从哪家地图抄的：高德、腾讯和百度的坐标有几百米偏移。"))
         else:
-            data["where"] = write_points([to_wgs84(*points[0], source)])
+            data["where"] = write_points([convert_to_wgs84(*points[0], source)])
         return data
 
 

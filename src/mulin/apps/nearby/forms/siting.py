@@ -12,18 +12,18 @@ from mulin.apps.nearby.rules.paces import OLD, PACES
 from mulin.apps.nearby.rules.points import read_points
 from mulin.apps.nearby.rules.rooms import LEAST_M2, MAY, MOST_M2, MOST_PEOPLE, ROOMS, WISHES, Centre
 from mulin.apps.nearby.rules.siting import AIMS, MOST_NEW, STEPS, WHO, Question
-from mulin.core.fields import TokenForm, WholeField, validating
+from mulin.core.fields import TokenForm, WholeNumberField, refusal_as_validation_error
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Place
 from mulin.core.records import numbering
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 
 class StudyForm(TokenForm):
     """The form for a siting study: which facility, how many, for whom, and by which objective."""
 
     need = forms.ChoiceField(label=_("设施类别"))
-    count = WholeField(label=_("数量"), min_value=1, max_value=MOST_NEW, initial=1)
+    count = WholeNumberField(label=_("数量"), min_value=1, max_value=MOST_NEW, initial=1)
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
         label=_("服务范围"), queryset=None, to_field_name="code", empty_label=None
     )
@@ -58,7 +58,7 @@ class StudyForm(TokenForm):
 class CentreForm(TokenForm):
     """The form for a community centre's size, catchment, position and the rooms residents want."""
 
-    area_m2 = WholeField(
+    area_m2 = WholeNumberField(
         label=_("建筑面积（平方米）"),
         min_value=LEAST_M2,
         max_value=MOST_M2,
@@ -67,7 +67,7 @@ class CentreForm(TokenForm):
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
         label=_("服务范围"), queryset=None, to_field_name="code", empty_label=None
     )
-    people = WholeField(
+    people = WholeNumberField(
         label=_("实有人口"),
         required=False,
         min_value=0,
@@ -119,8 +119,8 @@ class TakeForm(forms.Form):
 
     def clean_number(self) -> str:
         """Normalise the typed number to its form in the register."""
-        with validating():
-            return numbering.parse(self.cleaned_data["number"])
+        with refusal_as_validation_error():
+            return numbering.parse_register_number(self.cleaned_data["number"])
 
 
 class AgendaForm(TokenForm):
@@ -131,7 +131,8 @@ class AgendaForm(TokenForm):
     def __init__(self, *args: Any, meetings: QuerySet[Meeting], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         known = [
-            (row.thread.number, f"{local_day(row.starts_at)} {row}" if row.starts_at else str(row)) for row in meetings
+            (row.thread.number, f"{to_local_date(row.starts_at)} {row}" if row.starts_at else str(row))
+            for row in meetings
         ]
         self.fields["meeting"].choices = known  # type: ignore[attr-defined]
 

@@ -8,11 +8,11 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.nearby.models import Noticed
 from mulin.core.fields import TokenField
 from mulin.core.places import address
-from mulin.core.places.choosing import WithCommunities
+from mulin.core.places.choosing import CommunityChoicesMixin
 from mulin.core.places.models import Place
 
 
-class WhereForm(WithCommunities):
+class WhereForm(CommunityChoicesMixin):
     """The form for a resident's community and house number."""
 
     community: forms.ModelChoiceField[Place] = forms.ModelChoiceField(

@@ -8,8 +8,8 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core import language
-from mulin.core.places.opening_hours import said
-from mulin.core.places.opening_hours_parser import kept
+from mulin.core.places.opening_hours import describe_opening_hours
+from mulin.core.places.opening_hours_parser import parse_opening_hours
 
 
 class Errand(models.Model):
@@ -32,12 +32,14 @@ class Errand(models.Model):
     @property
     def title(self) -> str:
         """Return the errand's name in the visitor's language, if there is a translation."""
-        return language.title(self.name, self.name_en)
+        return language.choose_localized_name(self.name, self.name_en)
 
     @property
     def to_bring(self) -> list[str]:
         """Return the papers to bring, in the visitor's language."""
-        return [line for line in language.title(self.papers, self.papers_en).splitlines() if line.strip()]
+        return [
+            line for line in language.choose_localized_name(self.papers, self.papers_en).splitlines() if line.strip()
+        ]
 
 
 class Picture(models.Model):
@@ -70,17 +72,17 @@ class HomeService(models.Model):
     @property
     def title(self) -> str:
         """Return the provider's name in the visitor's language, if there is a translation."""
-        return language.title(self.name, self.name_en)
+        return language.choose_localized_name(self.name, self.name_en)
 
     @property
     def when(self) -> str:
         """Return the service hours in the visitor's language."""
-        return said(kept(self.hours))
+        return describe_opening_hours(parse_opening_hours(self.hours))
 
     @property
     def work(self) -> str:
         """Return the description of the service in the visitor's language."""
-        return language.title(self.does, self.does_en)
+        return language.choose_localized_name(self.does, self.does_en)
 
 
 class Noticed(models.TextChoices):

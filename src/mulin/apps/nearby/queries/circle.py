@@ -14,9 +14,9 @@ from numpy.typing import NDArray
 from mulin.apps.nearby.rules.paces import FAR_S, LIMIT_S, minutes
 from mulin.core.places.models import Facility, Need, StepFree
 from mulin.core.places.opening_hours import minute_of_week
-from mulin.core.places.opening_hours_parser import kept
-from mulin.core.places.walking import Ground
-from mulin.core.records.calendar import calendar
+from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.walking import WalkingMap
+from mulin.core.records.calendar import get_cached_calendar
 from mulin.core.records.workdays import SATURDAY
 from mulin.engines import reach
 from mulin.engines.reach.nearest import whole_seconds
@@ -26,7 +26,7 @@ from mulin.engines.reach.nearest import whole_seconds
 class Answer:
     """The nearest facility of every need from everywhere at one pace; `numbers` indexes them by need."""
 
-    ground: Ground
+    ground: WalkingMap
     reach: reach.Reach
     numbers: Mapping[str, tuple[int, ...]]
 
@@ -83,16 +83,16 @@ class Way:
 
 def open_now(facility: Facility, local: datetime, *, holiday: bool) -> bool | None:
     """Return whether a facility is open at a local time, or None if its hours are unknown."""
-    hours = kept(facility.hours)
+    hours = parse_opening_hours(facility.hours)
     return None if hours is None else hours.is_open_at(local, holiday=holiday)
 
 
 def holiday(local: datetime) -> bool:
     """Return whether a day is a public holiday: a weekday on which offices are closed."""
-    return local.weekday() < SATURDAY and not calendar().is_working_day(local.date())
+    return local.weekday() < SATURDAY and not get_cached_calendar().is_working_day(local.date())
 
 
-def answer(ground: Ground, pace: str, *, at: datetime | None = None) -> Answer:
+def answer(ground: WalkingMap, pace: str, *, at: datetime | None = None) -> Answer:
     """Compute walking times at one pace; with `at`, use only facilities and gates open at that time.
 
     Results are cached by the set of open facilities and gates, so a whole afternoon is computed once.
@@ -115,7 +115,7 @@ def answer(ground: Ground, pace: str, *, at: datetime | None = None) -> Answer:
     )
 
 
-def _answer(ground: Ground, walker: reach.Walker, open_: tuple[int, ...], minute: int | None) -> Answer:
+def _answer(ground: WalkingMap, walker: reach.Walker, open_: tuple[int, ...], minute: int | None) -> Answer:
     numbers: dict[str, list[int]] = {need.code: [] for need in ground.needs}
     for number in open_:
         if (code := ground.facilities[number].need) in numbers:

@@ -11,8 +11,8 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.rules.points import Point, read_points, write_points
 from mulin.core.places.models import Facility, Place
-from mulin.core.places.normal import name_key
-from mulin.core.places.queries import street
+from mulin.core.places.normal import build_name_key
+from mulin.core.places.queries import find_subdistrict
 from mulin.core.refusals import Refusal
 from mulin.engines import reach
 from mulin.engines.reach.extract import Settlement
@@ -54,12 +54,12 @@ def _enclose(points: Sequence[Point], radius_km: int) -> Box:
 
 
 def _shorten(name: str) -> str:
-    key = name_key(name).removesuffix("办事处")
+    key = build_name_key(name).removesuffix("办事处")
     return next((key.removesuffix(end) for end in ("街道", "社区", "镇", "乡", "村") if key.endswith(end)), key)
 
 
 def _find_named(name: str, settlements: Sequence[Settlement]) -> Point:
-    found = [one for one in settlements if name_key(one.name) == name_key(name)]
+    found = [one for one in settlements if build_name_key(one.name) == build_name_key(name)]
     found = found or [one for one in settlements if _shorten(one.name) == _shorten(name)]
     found = list({one[1:]: one for one in found}.values())  # two names of one place
     if len(found) == 1:
@@ -68,7 +68,7 @@ def _find_named(name: str, settlements: Sequence[Settlement]) -> Point:
         points = _("、").join(write_points([(one.lon7, one.lat7)]) for one in found[:4])
         said = _("文件里有几处叫“%(name)s”：%(points)s。请写其中一处的经纬度（GPS），或者换一个地名。")
         raise Refusal(said % {"name": name, "points": points})
-    alike = sorted(settlements, key=lambda one: -len(set(name_key(one.name)) & set(_shorten(name))))[:NAMES_SHOWN]
+    alike = sorted(settlements, key=lambda one: -len(set(build_name_key(one.name)) & set(_shorten(name))))[:NAMES_SHOWN]
     said = _("文件里没有“%(name)s”这个地名。请写附近的镇、村或街道，或者写街道中心的经纬度。") % {"name": name}
     raise Refusal(
         said + (_("文件里有：%(names)s。") % {"names": _("、").join(one.name for one in alike)} if alike else "")
@@ -120,7 +120,7 @@ def clip_ways(path: Path, settlements: Sequence[Settlement], *, where: str, radi
     elif whole := _read_whole(path):
         return whole
     else:
-        home = street()
+        home = find_subdistrict()
         box = build_box(_find_named(home.name if home else "", settlements), radius_km)
     try:
         return reach.read_osm(path, box)

@@ -11,13 +11,13 @@ from django.utils import timezone
 from mulin.apps.nearby.models import Errand
 from mulin.apps.nearby.queries.circle import holiday, open_now
 from mulin.core import gate
-from mulin.core.gate import PASSER_BY
+from mulin.core.gate import ANONYMOUS
 from mulin.core.places.models import Facility
-from mulin.core.places.opening_hours import said
-from mulin.core.places.opening_hours_parser import kept
-from mulin.core.places.queries import community_title
-from mulin.core.places.walking import on
-from mulin.core.records.days import local_day
+from mulin.core.places.opening_hours import describe_opening_hours
+from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.queries import get_community_title
+from mulin.core.places.walking import build_in_force_filter
+from mulin.core.records.days import to_local_date
 
 CANTEEN = "canteen"
 
@@ -44,7 +44,7 @@ class Papers:
 
 def list_standing(now: datetime) -> QuerySet[Facility]:
     """Return the publicly visible facilities that exist today."""
-    return gate.visible(Facility.objects.filter(on(local_day(now))), PASSER_BY, "list")
+    return gate.filter_visible(Facility.objects.filter(build_in_force_filter(to_local_date(now))), ANONYMOUS, "list")
 
 
 def list_openings(rows: list[Facility], home: str, now: datetime) -> list[Opening]:
@@ -54,8 +54,8 @@ def list_openings(rows: list[Facility], home: str, now: datetime) -> list[Openin
     found = [
         Opening(
             facility=row,
-            community=community_title(row.place_path),
-            hours=said(kept(row.hours)),
+            community=get_community_title(row.place_path),
+            hours=describe_opening_hours(parse_opening_hours(row.hours)),
             open=open_now(row, local, holiday=free),
             hers=bool(home) and row.place_path.startswith(home),
         )

@@ -10,7 +10,7 @@ from mulin.apps.nearby.models import MapFile
 from mulin.apps.nearby.rules import tags
 from mulin.core.places import geometry
 from mulin.core.places.models import Survey
-from mulin.core.places.normal import tidy
+from mulin.core.places.normal import collapse_whitespace
 from mulin.engines import reach
 from mulin.engines.reach.osm import Box, Feature
 
@@ -47,14 +47,16 @@ class Features(NamedTuple):
 
 
 def _get_name(one: Feature) -> str:
-    return tidy(one.tags.get("name:zh") or one.tags.get("name") or one.tags.get("addr:housename", ""))[:LONGEST_NAME]
+    return collapse_whitespace(one.tags.get("name:zh") or one.tags.get("name") or one.tags.get("addr:housename", ""))[
+        :LONGEST_NAME
+    ]
 
 
 def _find_estate(house: Feature, estates: list[tuple[Box, Feature]]) -> str:
     """Return the name of the smallest residential area that contains a building."""
     x, y = house.lon7, house.lat7
     near = (area for (west, south, east, north), area in estates if west <= x <= east and south <= y <= north)
-    return next((_get_name(area) for area in near if geometry.contains([[list(area.outline)]], (x, y))), "")
+    return next((_get_name(area) for area in near if geometry.is_point_in_polygons([[list(area.outline)]], (x, y))), "")
 
 
 def read_features(path: Path, box: Box) -> str:

@@ -12,7 +12,7 @@ from mulin.apps.nearby.queries.circle import answer
 from mulin.apps.nearby.queries.gaps import Lack, lacks
 from mulin.apps.nearby.queries.people import behind
 from mulin.core.places.models import WayEdit
-from mulin.core.places.walking import Ground, as_edit, edited
+from mulin.core.places.walking import WalkingMap, convert_way_edit, preview_way_edit
 from mulin.core.refusals import Refusal
 from mulin.engines import reach
 
@@ -26,16 +26,16 @@ class Preview:
     changes: list[tuple[Lack, Lack]]
 
 
-def preview(known: Ground, mark: WayEdit, *, now: datetime) -> Preview:
+def preview(known: WalkingMap, mark: WayEdit, *, now: datetime) -> Preview:
     """Simulate an unsaved correction: a ramp for wheelchairs, the rest at an older pace, a gate as shut."""
-    edit = as_edit(mark)
+    edit = convert_way_edit(mark)
     ramp = isinstance(edit, reach.Ramp)
-    after = edited(known, edit)
+    after = preview_way_edit(known, edit)
     if not after.net.outcomes[-1].applied:
         raise Refusal(_("这个点附近没有台阶，请点在台阶上。") if ramp else _("离图上的路太远了，请点得靠近一些。"))
     # Walking times without a moment ignore opening hours, so a gate with hours is previewed as shut.
     if isinstance(edit, reach.Gate) and edit.hours:
-        after = edited(known, reach.Gate(edit.at, shut=True))
+        after = preview_way_edit(known, reach.Gate(edit.at, shut=True))
     people, pace = behind(known, now), "wheelchair" if ramp else "old"
     pairs = zip(*(lacks(answer(ground, pace), people, [""]) for ground in (known, after)), strict=True)
     changes = [(old, new) for old, new in pairs if old.people != new.people]

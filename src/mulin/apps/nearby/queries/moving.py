@@ -12,16 +12,16 @@ from mulin.apps.nearby.queries.people import behind
 from mulin.apps.nearby.queries.siting import LONG_S, Given, Ints, figures, given, walks
 from mulin.apps.nearby.rules import siting as rules
 from mulin.apps.nearby.rules.points import Point
-from mulin.core.places.walking import Ground
+from mulin.core.places.walking import WalkingMap
 from mulin.engines import reach
 
 
-def _snap(ground: Ground, points: list[Point]) -> reach.Snap:
+def _snap(ground: WalkingMap, points: list[Point]) -> reach.Snap:
     at = np.array(points, np.int64).reshape(-1, 2)
     return reach.snap(ground.net, at[:, 0], at[:, 1])
 
 
-def moved(ground: Ground, study: Study, number: int, to: Point, now: datetime) -> dict[str, int] | None:
+def moved(ground: WalkingMap, study: Study, number: int, to: Point, now: datetime) -> dict[str, int] | None:
     """Return a plan's figures with the site at index `number` moved; None if the new point is unreachable.
 
     Everything but the moved site is cached, so that the answer keeps up with a finger dragging on the map.

@@ -11,10 +11,10 @@ from numpy.typing import NDArray
 
 from mulin.apps.nearby.rules.ages import UNKNOWN, group
 from mulin.core.people.ages import build_age_column
-from mulin.core.people.queries import living
+from mulin.core.people.queries import list_current_residents
 from mulin.core.places.models import Kind
-from mulin.core.places.walking import Ground
-from mulin.core.records.days import local_day
+from mulin.core.places.walking import WalkingMap
+from mulin.core.records.days import to_local_date
 
 KEY, SECONDS = "mulin.people-by-building", 600
 
@@ -22,8 +22,8 @@ KEY, SECONDS = "mulin.people-by-building", 600
 def _counted(today: date) -> dict[str, list[int]]:
     found: dict[str, list[int]] = {}
     for column, rows in (
-        ("place__parent__path", living().filter(place__kind=Kind.DOOR)),
-        ("place_path", living().filter(place__kind=Kind.BUILDING)),
+        ("place__parent__path", list_current_residents().filter(place__kind=Kind.DOOR)),
+        ("place_path", list_current_residents().filter(place__kind=Kind.BUILDING)),
     ):
         counts = rows.values(home=F(column), age=build_age_column(today)).annotate(n=Count("pk")).order_by()
         for home, age, n in counts.values_list("home", "age", "n"):
@@ -31,11 +31,11 @@ def _counted(today: date) -> dict[str, list[int]]:
     return found
 
 
-def behind(ground: Ground, now: datetime) -> NDArray[np.int64]:
+def behind(ground: WalkingMap, now: datetime) -> NDArray[np.int64]:
     """Return resident counts as a (buildings, age groups) array, in the order of the map's buildings."""
     known: dict[str, list[int]] | None = cache.get(KEY)
     if known is None:
-        known = _counted(local_day(now))
+        known = _counted(to_local_date(now))
         cache.set(KEY, known, SECONDS)
     nobody = [0] * (UNKNOWN + 1)
     return np.array([known.get(path, nobody) for path in ground.buildings], np.int64).reshape(-1, UNKNOWN + 1)

@@ -9,7 +9,7 @@ from django.db.models import Q, QuerySet
 
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Facility, Kind, Place
-from mulin.core.places.walking import Ground, on
+from mulin.core.places.walking import WalkingMap, build_in_force_filter
 
 OLD_NEWS = timedelta(days=365)
 
@@ -30,7 +30,7 @@ def buildings_without_a_point(viewer: Viewer) -> QuerySet[Place]:
     ).order_by("path")
 
 
-def not_connected(ground: Ground, viewer: Viewer) -> list[Fault]:
+def not_connected(ground: WalkingMap, viewer: Viewer) -> list[Fault]:
     """Return the buildings and facilities that no mapped path leads to, with the engine's reason."""
     houses = [Fault(why, ground.buildings[number]) for number, why in ground.doors.report()]
     places = [(ground.facilities[number], why) for number, why in ground.places.report()]
@@ -38,7 +38,7 @@ def not_connected(ground: Ground, viewer: Viewer) -> list[Fault]:
     return found + [Fault(why, facility=row) for row, why in places if viewer.can("map.edit", row.place_path)]
 
 
-def marks_without_a_way(ground: Ground, viewer: Viewer) -> list[Fault]:
+def marks_without_a_way(ground: WalkingMap, viewer: Viewer) -> list[Fault]:
     """Return the map corrections that had no effect because they lie too far from any path."""
     told = zip(ground.edits, ground.net.outcomes, strict=True)
     return [
@@ -50,12 +50,12 @@ def marks_without_a_way(ground: Ground, viewer: Viewer) -> list[Fault]:
 
 def list_unplaced_facilities(viewer: Viewer, today: date) -> QuerySet[Facility]:
     """Return the viewer's current facilities that have no coordinates."""
-    rows = Facility.objects.filter(on(today), viewer.build_scope_filter("map.edit"), lat_e7=None)
+    rows = Facility.objects.filter(build_in_force_filter(today), viewer.build_scope_filter("map.edit"), lat_e7=None)
     return rows.order_by("place_path", "need", "pk")
 
 
 def to_ask(viewer: Viewer, today: date) -> QuerySet[Facility]:
     """Return the facilities with unknown hours or step-free access, or not checked for a year."""
     old = Q(checked_on=None) | Q(checked_on__lt=today - OLD_NEWS)
-    rows = Facility.objects.filter(on(today)).filter(viewer.build_scope_filter("map.edit"))
+    rows = Facility.objects.filter(build_in_force_filter(today)).filter(viewer.build_scope_filter("map.edit"))
     return rows.filter(Q(hours="") | Q(step_free="") | old).order_by("place_path", "need", "pk")

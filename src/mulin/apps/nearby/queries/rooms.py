@@ -13,8 +13,8 @@ from mulin import canon
 from mulin.apps.nearby.queries import circle, proof
 from mulin.apps.nearby.queries.siting import LONG_S, figures, walks
 from mulin.apps.nearby.rules.rooms import FIRST, ROOMS, SLOTS, USABLE, Centre
-from mulin.core.places.walking import Ground
-from mulin.core.refusals import Refusal, need
+from mulin.core.places.walking import WalkingMap
+from mulin.core.refusals import Refusal, require
 from mulin.engines import reach, siting
 
 Ints = NDArray[np.int64]
@@ -51,10 +51,10 @@ def _wishes(rooms: list[siting.Room], people: Ints) -> list[siting.Wish]:
     return [wish for wish in found if wish.people]
 
 
-def reckon(ground: Ground, people: Ints, place_path: str, asked: Centre) -> tuple[dict[str, Any], bytes]:
+def reckon(ground: WalkingMap, people: Ints, place_path: str, asked: Centre) -> tuple[dict[str, Any], bytes]:
     """Plan the rooms for a place's residents within a 15-minute walk; return the result and its proof."""
     there = reach.snap(ground.net, np.array(asked.at[:1], np.int64), np.array(asked.at[1:], np.int64))
-    need(there.edge[0] >= 0 and not there.island[0], _("这里没有路走得到，请点在路边。"))
+    require(there.edge[0] >= 0 and not there.island[0], _("这里没有路走得到，请点在路边。"))
     seconds = walks(ground, circle.answer(ground, asked.pace).reach.cost, there)[:, 0]
     mine = np.array([path.startswith(place_path) for path in ground.buildings], bool)
     near = mine & (seconds <= COMES_S)
@@ -65,7 +65,7 @@ def reckon(ground: Ground, people: Ints, place_path: str, asked: Centre) -> tupl
         comers = comers * asked.people // max(registered, 1)
     rooms = _rooms(asked)
     wishes = _wishes(rooms, comers)
-    need(bool(wishes), _("一刻钟里走得到的人太少，算不出要哪些房间。"))
+    require(bool(wishes), _("一刻钟里走得到的人太少，算不出要哪些房间。"))
     sites = {SITE: asked.area_m2 * USABLE // 100}
     try:
         plan = siting.programme(sites, rooms, wishes, time_s=SECONDS)

@@ -13,8 +13,8 @@ from mulin.apps.nearby.queries import circle
 from mulin.apps.nearby.queries.proof import Task
 from mulin.apps.nearby.rules.paces import LIMIT_S
 from mulin.apps.nearby.rules.siting import WHO, Question
-from mulin.core.places.walking import Ground
-from mulin.core.refusals import need
+from mulin.core.places.walking import WalkingMap
+from mulin.core.refusals import require
 from mulin.engines import reach, siting
 
 LONG_S = 3 * 3600  # who cannot get there at all walks three hours, as the reckoning sees it
@@ -55,7 +55,7 @@ class _Sites:
     seconds: Ints
 
 
-def _sites(ground: Ground, cost: reach.Costs, place_path: str, asked: Question) -> _Sites:
+def _sites(ground: WalkingMap, cost: reach.Costs, place_path: str, asked: Question) -> _Sites:
     never = set(asked.never)
     if asked.only:
         keys = [key for key in dict.fromkeys(asked.only) if key not in never]
@@ -66,13 +66,13 @@ def _sites(ground: Ground, cost: reach.Costs, place_path: str, asked: Question) 
         at = [number for number, path in enumerate(ground.buildings) if path.startswith(inside) and path not in never]
         keys, snap = [ground.buildings[number] for number in at], ground.doors.take(np.array(at, np.int64))
     near = np.flatnonzero((snap.edge >= 0) & ~snap.island)
-    need(len(near) >= asked.count, _("能放的地方不够：要接在路上才算。请多选几处。"))
-    need(len(near) <= MOST_SITES, _("能放的地方太多了，请在图上点出合适的几处。"))
+    require(len(near) >= asked.count, _("能放的地方不够：要接在路上才算。请多选几处。"))
+    require(len(near) <= MOST_SITES, _("能放的地方太多了，请在图上点出合适的几处。"))
     snap = snap.take(near)
     return _Sites(tuple(keys[number] for number in near.tolist()), snap, walks(ground, cost, snap))
 
 
-def walks(ground: Ground, cost: reach.Costs, there: reach.Snap) -> Ints:
+def walks(ground: WalkingMap, cost: reach.Costs, there: reach.Snap) -> Ints:
     """Return walking seconds as a (buildings, destinations) array, with `LONG_S` where unreachable."""
     return reach.many_to_many(cost, ground.doors, there, LONG_S - 1).dense(LONG_S).astype(np.int64)
 
@@ -83,7 +83,7 @@ def staying(known: circle.Answer, asked: Question) -> tuple[int, ...]:
     return tuple(number for number in there if str(known.ground.facilities[number].uuid) not in asked.gone)
 
 
-def given(ground: Ground, people: Ints, place_path: str, asked: Question) -> Given:
+def given(ground: WalkingMap, people: Ints, place_path: str, asked: Question) -> Given:
     """Compute the walking times of a place's residents without any new facility."""
     known = circle.answer(ground, asked.pace)
     cost, there, stays = known.reach.cost, known.numbers.get(asked.need, ()), staying(known, asked)
@@ -96,7 +96,7 @@ def given(ground: Ground, people: Ints, place_path: str, asked: Question) -> Giv
     return Given(cost, today, kept, weight, len(there), mine)
 
 
-def reckon(ground: Ground, people: Ints, place_path: str, asked: Question) -> Found:
+def reckon(ground: WalkingMap, people: Ints, place_path: str, asked: Question) -> Found:
     """Compute the best sites for a place's residents, keeping existing facilities except removed ones."""
     now = given(ground, people, place_path, asked)
     sites = _sites(ground, now.cost, place_path, asked)
@@ -104,9 +104,9 @@ def reckon(ground: Ground, people: Ints, place_path: str, asked: Question) -> Fo
     walk = np.minimum(sites.seconds, now.kept[:, None])
     # Residents who can reach no candidate are left out of the problem and reported as `left_out`.
     counted = (weight > 0) & (walk.min(axis=1) < LONG_S)
-    need(counted.any(), _("这里没有登记这样的人，或者他们的楼没有接在路上。"))
+    require(counted.any(), _("这里没有登记这样的人，或者他们的楼没有接在路上。"))
     must = tuple(sites.keys.index(key) for key in asked.must if key in sites.keys)
-    need(len(must) == len(asked.must), _("一定要放的地方里，有的没有接在路上。"))
+    require(len(must) == len(asked.must), _("一定要放的地方里，有的没有接在路上。"))
     task = Task(asked.aim, asked.count, walk[counted], weight[counted], must)
     plan = task.solve()
     after = walk[:, list(plan.sites)].min(axis=1)
@@ -132,7 +132,7 @@ def reckon(ground: Ground, people: Ints, place_path: str, asked: Question) -> Fo
     return Found(answer, task, plan)
 
 
-def _houses(ground: Ground, which: NDArray[np.bool_]) -> list[str]:
+def _houses(ground: WalkingMap, which: NDArray[np.bool_]) -> list[str]:
     return [ground.buildings[number] for number in np.flatnonzero(which).tolist()]
 
 
@@ -147,7 +147,7 @@ def figures(seconds: Ints, weight: Ints) -> dict[str, int]:
     }
 
 
-def _site(ground: Ground, sites: _Sites, column: int, people: int = 0) -> dict[str, Any]:
+def _site(ground: WalkingMap, sites: _Sites, column: int, people: int = 0) -> dict[str, Any]:
     """Return a site's key, coordinates, nearest building and the number of people it would serve."""
     at = [int(sites.snap.lon7[column]), int(sites.snap.lat7[column])]
     key = sites.keys[column]
@@ -158,7 +158,7 @@ def _site(ground: Ground, sites: _Sites, column: int, people: int = 0) -> dict[s
     return {"key": sites.keys[column], "at": at, "near": key, "people": people}
 
 
-def _communities(ground: Ground, weight: Ints, today: Ints, after: Ints) -> list[list[Any]]:
+def _communities(ground: WalkingMap, weight: Ints, today: Ints, after: Ints) -> list[list[Any]]:
     """Return each community's path, residents, and those within ten minutes before and after."""
     home = np.array(["/".join(path.split("/")[:2]) + "/" for path in ground.buildings])
     found = []
@@ -169,7 +169,7 @@ def _communities(ground: Ground, weight: Ints, today: Ints, after: Ints) -> list
     return found
 
 
-def _others(ground: Ground, sites: _Sites, task: Task, plan: siting.Siting) -> list[dict[str, Any]]:
+def _others(ground: WalkingMap, sites: _Sites, task: Task, plan: siting.Siting) -> list[dict[str, Any]]:
     """Return the best single-site alternative of each compound or hamlet, unless it is much worse."""
     best = task.to_comparable_value(plan.value)
     seen = {_part(_site(ground, sites, column)["near"]) for column in plan.sites}

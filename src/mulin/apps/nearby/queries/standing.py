@@ -14,7 +14,7 @@ from mulin.apps.nearby.queries import circle
 from mulin.apps.nearby.queries.circle import Answer
 from mulin.apps.nearby.rules.paces import LIMIT_S, OLD
 from mulin.core.places.models import Facility
-from mulin.core.places.walking import ground
+from mulin.core.places.walking import load_walking_map
 
 LISTED_AS_CLOSED = Q(ends_on__isnull=False, ends_on=F("starts_on")) & ~Q(key="")  # nobody knows since when
 QUARTER = timedelta(days=91)
@@ -73,7 +73,7 @@ def year(today: Answer, people: Ints, paths: Sequence[str], now: datetime) -> li
     found, first = [], Facility.objects.aggregate(day=Min("starts_on"))["day"]
     for quarters in range(4, -1, -1):
         day = today.ground.day - quarters * QUARTER
-        then = ground(now, day=day) if quarters else today.ground
+        then = load_walking_map(now, day=day) if quarters else today.ground
         if then is None:
             continue
         known = circle.answer(then, OLD)

@@ -17,7 +17,7 @@ from mulin.apps.nearby.queries.timetable import in_minutes
 from mulin.apps.nearby.rules import siting as rules
 from mulin.apps.nearby.rules.paces import PACES
 from mulin.core.places.models import Need, Place
-from mulin.core.places.walking import ground
+from mulin.core.places.walking import load_walking_map
 
 
 def titled(rows: Iterable[Study]) -> list[tuple[Study, str]]:
@@ -74,7 +74,7 @@ def told(study: Study, now: datetime, *, everybody: bool) -> dict[str, Any]:
         one["number"], one["after"] = number, in_minutes(one["after"])
         one["instead"] = one["instead"] + 1
     least = rules.FEWEST if everybody else 1
-    known = ground(now)
+    known = load_walking_map(now)
     walked = circle.answer(known, asked.pace) if known else None
     there = walked.numbers.get(asked.need, ()) if walked else ()
     stays = staying(walked, asked) if walked else ()

@@ -16,7 +16,7 @@ from mulin.apps.nearby.rules import rooms as rules
 from mulin.apps.nearby.rules.drawing import Frame
 from mulin.apps.nearby.rules.paces import PACES, minutes
 from mulin.apps.nearby.rules.siting import STATES
-from mulin.core.places.walking import ground
+from mulin.core.places.walking import load_walking_map
 
 ROUND_M = 700  # of the map, to each side of the centre
 
@@ -61,7 +61,7 @@ def told(study: Study, now: datetime) -> dict[str, Any]:
     }
     if not found:
         return context
-    known = ground(now)
+    known = load_walking_map(now)
     shown = Frame(*map_svg.spot_of(known, *asked.at), ROUND_M) if known else None
     used = sum(found["area"].values())
     return context | {

@@ -8,9 +8,9 @@ from typing import NamedTuple
 
 from mulin.apps.nearby.queries.everyday import Opening, list_openings, list_standing
 from mulin.core.places.models import Facility, Need
-from mulin.core.places.queries import community_path
-from mulin.core.places.walking import on
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import get_community_path
+from mulin.core.places.walking import build_in_force_filter
+from mulin.core.records.days import to_local_date
 
 
 class Offer(NamedTuple):
@@ -29,5 +29,5 @@ def group_by_need(needs: Iterable[Need], rows: Iterable[Facility], now: datetime
 
 def list_offers(path: str, now: datetime) -> list[Offer]:
     """Return all facilities of the community that contains a place, grouped by need."""
-    needs = Need.objects.filter(on(local_day(now))).order_by("order", "pk")
-    return group_by_need(needs, list_standing(now).filter(place_path__startswith=community_path(path)), now)
+    needs = Need.objects.filter(build_in_force_filter(to_local_date(now))).order_by("order", "pk")
+    return group_by_need(needs, list_standing(now).filter(place_path__startswith=get_community_path(path)), now)

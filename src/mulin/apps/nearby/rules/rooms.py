@@ -8,7 +8,7 @@ from typing import Any
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 SLOTS: tuple[str | Promise, ...] = (_("平日上午"), _("平日下午"), _("平日晚上"), _("周末"))
 USABLE = 70  # hundredths of the floor that are rooms; the rest is corridors, stairs, toilets
@@ -94,6 +94,6 @@ def read(plain: dict[str, Any]) -> Centre:
 
 def check(asked: Centre) -> None:
     """Refuse a room plan's question with an impossible area or population, or without any room."""
-    need(LEAST_M2 <= asked.area_m2 <= MOST_M2, _("面积请写 100 到 30000 平方米。"))
-    need(0 <= asked.people <= MOST_PEOPLE, _("住的人数请写到一百万为止。"))
-    need(any(wish for code, wish in asked.wishes if code in ROOMS), _("至少要有一种房间。"))
+    require(LEAST_M2 <= asked.area_m2 <= MOST_M2, _("面积请写 100 到 30000 平方米。"))
+    require(0 <= asked.people <= MOST_PEOPLE, _("住的人数请写到一百万为止。"))
+    require(any(wish for code, wish in asked.wishes if code in ROOMS), _("至少要有一种房间。"))

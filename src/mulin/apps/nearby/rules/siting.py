@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.nearby.rules.ages import AGES, OLD, UNKNOWN
 from mulin.apps.nearby.rules.paces import PACES
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 STEPS, FAR, WITHIN = "steps", "far", "within"
 AIMS: dict[str, str | Promise] = {
@@ -73,11 +73,11 @@ def read(plain: dict[str, Any]) -> Question:
 
 def check(asked: Question) -> None:
     """Refuse a siting question with unknown options or contradictory constraints."""
-    need(asked.aim in AIMS and asked.who in WHO and asked.pace in PACES, _("请选为了谁、按谁的脚步、要怎样算好。"))
-    need(1 <= asked.count <= MOST_NEW, _("一次可以放一处到五处。"))
-    need(len(asked.must) <= asked.count, _("一定要放的地方比要放的还多。"))
-    need(not set(asked.must) & set(asked.never), _("同一个地方不能又一定要放，又不能放。"))
-    need(not asked.only or len(set(asked.only) - set(asked.never)) >= asked.count, _("能放的地方不够，请再点几处。"))
+    require(asked.aim in AIMS and asked.who in WHO and asked.pace in PACES, _("请选为了谁、按谁的脚步、要怎样算好。"))
+    require(1 <= asked.count <= MOST_NEW, _("一次可以放一处到五处。"))
+    require(len(asked.must) <= asked.count, _("一定要放的地方比要放的还多。"))
+    require(not set(asked.must) & set(asked.never), _("同一个地方不能又一定要放，又不能放。"))
+    require(not asked.only or len(set(asked.only) - set(asked.never)) >= asked.count, _("能放的地方不够，请再点几处。"))
 
 
 def step(state: str, verb: str) -> str:
@@ -87,5 +87,5 @@ def step(state: str, verb: str) -> str:
     ('asked', 'found')
     """
     after = verb.rpartition("_")[2]
-    need(state == _BEFORE[after], _("这件事现在不能这样做，请刷新看看。"))
+    require(state == _BEFORE[after], _("这件事现在不能这样做，请刷新看看。"))
     return after

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from mulin.core.places.models import StepFree
-from mulin.core.places.opening_hours_parser import kept
+from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.refusals import Refusal
 
 KEYS = ("amenity", "shop", "leisure", "healthcare", "highway")
@@ -47,7 +47,7 @@ def need_of(tags: Mapping[str, str]) -> str:
 def hours_of(tags: Mapping[str, str]) -> str:
     """Return the opening hours in OpenStreetMap tags in short form; empty if absent or too complex."""
     try:
-        hours = kept(tags.get("opening_hours", ""))
+        hours = parse_opening_hours(tags.get("opening_hours", ""))
     except Refusal:
         return ""
     return hours.text if hours else ""

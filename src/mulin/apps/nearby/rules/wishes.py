@@ -7,8 +7,8 @@ from collections.abc import Iterable
 from django.utils.translation import override
 
 from mulin.apps.nearby.rules.rooms import FIRST, LEFT_OUT, ROOMS, WANTED
-from mulin.core.places.normal import name_key
-from mulin.core.priorities import Row
+from mulin.core.places.normal import build_name_key
+from mulin.core.priorities import BudgetOptionRow
 from mulin.engines.budget import State
 
 
@@ -16,11 +16,11 @@ def _codes() -> dict[str, str]:
     found: dict[str, str] = {}
     for language in ("zh-hans", "en"):
         with override(language):
-            found |= {name_key(str(kind.name)): code for code, kind in ROOMS.items()}
+            found |= {build_name_key(str(kind.name)): code for code, kind in ROOMS.items()}
     return found
 
 
-def taken(rows: Iterable[Row]) -> tuple[dict[str, int], list[str]]:
+def taken(rows: Iterable[BudgetOptionRow]) -> tuple[dict[str, int], list[str]]:
     """Return each room's priority from the rows of a vote or survey, and the options that are no room.
 
     A chosen option is most wanted, a ticked one is wanted, and one that nobody ticked is left out.
@@ -29,7 +29,7 @@ def taken(rows: Iterable[Row]) -> tuple[dict[str, int], list[str]]:
     wishes: dict[str, int] = {}
     unknown = []
     for row in rows:
-        if code := codes.get(name_key(row.name)):
+        if code := codes.get(build_name_key(row.name)):
             wish = FIRST if row.state == State.CHOSEN else LEFT_OUT if row.ticks == 0 else WANTED
             wishes[code] = max(wish, wishes.get(code, wish))
         else:

@@ -24,13 +24,13 @@ from mulin.apps.nearby.queries.unmeasured import group_by_need, list_offers
 from mulin.apps.nearby.rules.directions import told
 from mulin.apps.nearby.rules.paces import OLD, PACES
 from mulin.core.exports import NOBODY, render_printout
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import communities, full_address, prefixes, read_address
-from mulin.core.places.walking import Ground, ground, ways_known
-from mulin.core.records.days import local_day
-from mulin.core.submit import submit
+from mulin.core.places.queries import format_full_address, list_communities, list_path_prefixes, resolve_address
+from mulin.core.places.walking import WalkingMap, has_walking_network, load_walking_map
+from mulin.core.records.days import to_local_date
+from mulin.core.submit import refusal_as_form_error
 
 HOUSES, STUDIES = 60, 5
 NO_MAP = gettext_lazy("街道还没有放上地图，走多久还不知道。街道办可以补上。")
@@ -54,11 +54,11 @@ def asked(request: Request) -> Asked:
     return Asked(pace if pace in PACES else OLD, request.GET.get("open") == "1")
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def where(request: Request) -> HttpResponse:
     """Let a resident find their building by its number or in a community's list."""
-    known = ways_known()
-    form = WhereForm(request.GET if "community" in request.GET else None, communities=communities())
+    known = has_walking_network()
+    form = WhereForm(request.GET if "community" in request.GET else None, communities=list_communities())
     if not known:
         form.fields["door"].help_text = _("比如 3幢")
     form.initial["community"] = request.viewer.home.strip("/").rpartition("/")[2]
@@ -66,8 +66,8 @@ def where(request: Request) -> HttpResponse:
     if form.is_valid():
         home, door = form.cleaned_data["community"], form.cleaned_data["door"]
         if door:
-            with submit(form, "door"):
-                return redirect("nearby:building", read_address(home.path, door)[0].uuid)
+            with refusal_as_form_error(form, "door"):
+                return redirect("nearby:building", resolve_address(home.path, door)[0].uuid)
         rows = Place.objects.filter(kind=Kind.BUILDING, path__startswith=home.path, lat_e7__isnull=False)
         houses = Paginator(rows.select_related("parent").order_by("parent__path", "pk"), HOUSES).get_page(
             request.GET.get("page")
@@ -75,7 +75,7 @@ def where(request: Request) -> HttpResponse:
         if not (known and houses):
             now = timezone.now()
             houses, listed = None, {"home": home, "offers": list_offers(home.path, now), "why": NO_MAP}
-            listed["coming"] = coming.who_comes(home.path, local_day(now))
+            listed["coming"] = coming.who_comes(home.path, to_local_date(now))
     shown = Study.objects.filter(thread__public=True).select_related("thread", "place").defer("proof", "answer")
     context = {"form": form, "houses": houses, "known": known, "studies": titled(shown.order_by("-found_at")[:STUDIES])}
     return render(
@@ -88,18 +88,18 @@ def _her_building(request: Request) -> Place | None:
     if not request.viewer.person:
         return None
     door = Person.objects.filter(uuid=request.viewer.person).values_list("place_path", flat=True).first() or ""
-    return Place.objects.filter(kind=Kind.BUILDING, path__in=prefixes(door), lat_e7__isnull=False).first()
+    return Place.objects.filter(kind=Kind.BUILDING, path__in=list_path_prefixes(door), lat_e7__isnull=False).first()
 
 
-def _find_building(uuid: UUID, now: datetime) -> tuple[Place, Ground | None]:
+def _find_building(uuid: UUID, now: datetime) -> tuple[Place, WalkingMap | None]:
     """Return a building, and the map if walking times can be computed from that building."""
-    place, known = get_object_or_404(Place, uuid=uuid, kind=Kind.BUILDING), ground(now)
+    place, known = get_object_or_404(Place, uuid=uuid, kind=Kind.BUILDING), load_walking_map(now)
     return place, known if known and known.is_connected(place.path) else None
 
 
 def _describe_unmeasured(place: Place, now: datetime) -> dict[str, Any]:
     """Build the page context for a building without walking times, including the reason."""
-    if not ways_known():
+    if not has_walking_network():
         why = str(NO_MAP)
     elif place.lat_e7 is None:
         why = _("这幢楼还没有标到地图上，走多久还不知道。社区可以补上。")
@@ -107,15 +107,15 @@ def _describe_unmeasured(place: Place, now: datetime) -> dict[str, Any]:
         why = _("这幢楼附近的路还没有画进地图，算不出来。社区知道了会补上。")
     return {
         "place": place,
-        "address": full_address(place),
+        "address": format_full_address(place),
         "why": why,
         "offers": list_offers(place.path, now),
-        "coming": list(coming.who_comes(place.path, local_day(now))),
-        "day": local_day(now),
+        "coming": list(coming.who_comes(place.path, to_local_date(now))),
+        "day": to_local_date(now),
     }
 
 
-def _answer(known: Ground, want: Asked, now: datetime) -> Answer:
+def _answer(known: WalkingMap, want: Asked, now: datetime) -> Answer:
     return circle.answer(known, want.pace, at=now if want.open else None)
 
 
@@ -125,7 +125,7 @@ def _drawn(answer: Answer, number: int, found: list[Near]) -> SafeString:
     return map_svg.circle(answer.ground, number, places, circle.area(answer, number), label=label)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def building(request: Request, uuid: UUID) -> HttpResponse:
     """Show a building's walking time to each need, with a map."""
     now, want = timezone.now(), asked(request)
@@ -139,7 +139,7 @@ def building(request: Request, uuid: UUID) -> HttpResponse:
     rivals = known.list_unmapped_facilities(place.path)
     context = {
         "place": place,
-        "address": full_address(place),
+        "address": format_full_address(place),
         "want": want,
         "paces": PACES.items(),
         "near": near,
@@ -154,7 +154,7 @@ def building(request: Request, uuid: UUID) -> HttpResponse:
     return render(request, "nearby/building.html", context)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def way(request: Request, uuid: UUID, need: str) -> HttpResponse:
     """Show directions from a building to the nearest facility of one need."""
     now, want = timezone.now(), asked(request)
@@ -169,7 +169,7 @@ def way(request: Request, uuid: UUID, need: str) -> HttpResponse:
         return redirect("nearby:building", uuid)
     context = {
         "place": place,
-        "address": full_address(place),
+        "address": format_full_address(place),
         "want": want,
         "way": found,
         "steps": told(found.route.legs),
@@ -181,7 +181,7 @@ def way(request: Request, uuid: UUID, need: str) -> HttpResponse:
     return render(request, "nearby/way.html", context)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def sheet(request: Request, uuid: UUID) -> HttpResponse:
     """Show a building's stairwell poster with its map, for printing from the browser."""
     now = timezone.now()
@@ -194,7 +194,7 @@ def sheet(request: Request, uuid: UUID) -> HttpResponse:
     found = [one for one in circle.nearest(answer, number) if one.need.counts]
     context = {
         "place": place,
-        "address": full_address(place),
+        "address": format_full_address(place),
         "rows": found,
         "coming": coming.who_comes(place.path, known.day)[:5],
         "map": _drawn(answer, number, found),
@@ -204,13 +204,13 @@ def sheet(request: Request, uuid: UUID) -> HttpResponse:
     return render_printout(request, "nearby/sheet.html", context, discloses=NOBODY)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def sheet_pdf(request: Request, uuid: UUID) -> HttpResponse:
     """Serve a building's stairwell poster as a PDF, in the largest print that fits."""
     now = timezone.now()
     place, known = _find_building(uuid, now)
-    services = list(coming.who_comes(place.path, local_day(now)))
+    services = list(coming.who_comes(place.path, to_local_date(now)))
     if known is None:
-        return paper.print_offers(request, place, list_offers(place.path, now), services, today=local_day(now))
+        return paper.print_offers(request, place, list_offers(place.path, now), services, today=to_local_date(now))
     found = circle.nearest(circle.answer(known, OLD), known.number[place.path])
     return paper.stairwell(request, place, found, services, today=known.day)

@@ -7,15 +7,15 @@ from django.shortcuts import render
 from django.utils import timezone
 
 from mulin.apps.nearby.queries import everyday as queries
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import homes
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import list_cached_communities
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def everyday(request: Request) -> HttpResponse:
     """Show errands with their papers, or canteens with their hours, the resident's own community first."""
     now, code = timezone.now(), request.GET.get("community")
-    home = next((one.path for one in homes() if one.code == code), request.viewer.home)
+    home = next((one.path for one in list_cached_communities() if one.code == code), request.viewer.home)
     if request.GET.get("need") == queries.CANTEEN:
         return render(request, "nearby/canteens.html", {"canteens": queries.canteens(home, now)})
     return render(request, "nearby/papers.html", {"errands": queries.papers(home, now)})

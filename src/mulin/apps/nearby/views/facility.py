@@ -15,24 +15,24 @@ from mulin.apps.nearby.forms.where import ReportForm
 from mulin.apps.nearby.models import Report
 from mulin.apps.nearby.queries.circle import holiday, open_now
 from mulin.core import gate
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Facility, Need
-from mulin.core.places.opening_hours import said
-from mulin.core.places.opening_hours_parser import kept
-from mulin.core.places.queries import community_title
-from mulin.core.places.walking import on
-from mulin.core.records.days import local_day
-from mulin.core.submit import status, submit
+from mulin.core.places.opening_hours import describe_opening_hours
+from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.queries import get_community_title
+from mulin.core.places.walking import build_in_force_filter
+from mulin.core.records.days import to_local_date
+from mulin.core.submit import get_form_status_code, refusal_as_form_error
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def facility(request: Request, uuid: UUID) -> HttpResponse:
     """Show a facility's public details, and accept a report that they are wrong."""
     viewer, now = request.viewer, timezone.now()
-    row = gate.get(Facility.objects.all(), viewer, "read", uuid=uuid)
+    row = gate.get_visible_or_404(Facility.objects.all(), viewer, "read", uuid=uuid)
     form = ReportForm(request.POST or None)
     if form.is_valid():
-        with submit(form):
+        with refusal_as_form_error(form):
             reports.report(facility=row, by=viewer, now=now, **form.cleaned_data)
             messages.success(request, _("谢谢您，社区会去看看。看过以后，这里会改过来。"))
             return redirect("nearby:facility", uuid)
@@ -40,13 +40,13 @@ def facility(request: Request, uuid: UUID) -> HttpResponse:
     waiting = Report.objects.filter(facility=row, looked_at=None).order_by("at").first()
     context = {
         "facility": row,
-        "need": Need.objects.filter(on(local_day(now)), code=row.need).first(),
-        "where": community_title(row.place_path),
-        "hours": said(kept(row.hours)),
+        "need": Need.objects.filter(build_in_force_filter(to_local_date(now)), code=row.need).first(),
+        "where": get_community_title(row.place_path),
+        "hours": describe_opening_hours(parse_opening_hours(row.hours)),
         "open": open_now(row, local, holiday=holiday(local)),
         "errands": row.errands.all(),
         "pictures": row.pictures.select_related("file"),
         "waiting": waiting,
         "form": form,
     }
-    return render(request, "nearby/facility.html", context, status=status(request))
+    return render(request, "nearby/facility.html", context, status=get_form_status_code(request))

@@ -10,15 +10,15 @@ from mulin.apps.nearby.queries.study import holds, told
 from mulin.apps.nearby.rules.siting import ROOMS
 from mulin.core import gate
 from mulin.core.exports import NOBODY, render_printout
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def dossier(request: Request, number: str) -> HttpResponse:
     """Show a study's printable report with all its inputs; `?check=1` verifies the proof again."""
     viewer = request.viewer
     rows = Study.objects.exclude(answer="").select_related("thread", "place")
-    study = gate.get(rows, viewer, "read", thread__number=number)
+    study = gate.get_visible_or_404(rows, viewer, "read", thread__number=number)
     context = told(study, timezone.now(), everybody=True)
     if request.GET.get("check") == "1":
         context["checked"] = holds(study)

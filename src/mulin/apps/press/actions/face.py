@@ -9,15 +9,15 @@ from datetime import datetime
 from django.utils.translation import gettext_noop
 
 from mulin.core.gate import Viewer
-from mulin.core.places.acts import Acts, acts_of
-from mulin.core.places.queries import community_path
+from mulin.core.places.acts import PlaceEntryWriter, write_place_entries
+from mulin.core.places.queries import get_community_path
 
 KIND = "face"
 TITLE = gettext_noop("社区的样子")
 
 
 @contextmanager
-def acting(path: str, *, by: Viewer, now: datetime) -> Iterator[Acts]:
+def acting(path: str, *, by: Viewer, now: datetime) -> Iterator[PlaceEntryWriter]:
     """Open a register transaction on the branding thread of the community that contains a place path."""
-    with acts_of(community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True) as acts:
+    with write_place_entries(get_community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True) as acts:
         yield acts

@@ -13,17 +13,17 @@ from mulin.apps.press.actions.identity import VERB
 from mulin.apps.press.queries.identity import HOME_PHOTO, find_home_photo
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.core.places.permission import need_at
+from mulin.core.places.permission import require_permission_at
 from mulin.core.records import attachments
 from mulin.core.records.models import Attachment
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 LARGEST = (1280, 1280)  # every visitor loads it, most of them on a phone
 
 
 def _shrink(data: bytes) -> bytes:
-    cleaned, content_type, _width, _height = attachments.clean(data)
-    need(content_type == "image/jpeg", _("这里只放照片。"))
+    cleaned, content_type, _width, _height = attachments.sanitize_upload(data)
+    require(content_type == "image/jpeg", _("这里只放照片。"))
     out = io.BytesIO()
     with Image.open(io.BytesIO(cleaned)) as image:
         image.thumbnail(LARGEST, Image.Resampling.LANCZOS)
@@ -33,14 +33,14 @@ def _shrink(data: bytes) -> bytes:
 
 def set_home_photo(*, place: Place, data: bytes, caption: str, by: Viewer, now: datetime) -> Attachment:
     """Publish a new home page photo and delete the file of the previous one."""
-    need_at(by, VERB, place.path)
+    require_permission_at(by, VERB, place.path)
     caption = " ".join(caption.split())[:200]
-    need(caption, _("请写一句照片上是什么。"))
+    require(caption, _("请写一句照片上是什么。"))
     photo = _shrink(data)
     with acting(place.path, by=by, now=now) as acts:
         if earlier := find_home_photo(place.path):
-            attachments.drop(earlier, by=by, now=now)
-        kept = attachments.keep(
+            attachments.delete_attachment(earlier, by=by, now=now)
+        kept = attachments.create_attachment(
             acts.thread, photo, role=HOME_PHOTO, audience=Attachment.PUBLIC, caption=caption, now=now
         )
         acts.add_entry("home_photo_set", files=[kept.sha256])
@@ -49,9 +49,9 @@ def set_home_photo(*, place: Place, data: bytes, caption: str, by: Viewer, now: 
 
 def remove_home_photo(*, place: Place, by: Viewer, now: datetime) -> None:
     """Delete the home page photo, if there is one, so that the page shows the drawing again."""
-    need_at(by, VERB, place.path)
+    require_permission_at(by, VERB, place.path)
     if find_home_photo(place.path) is None:
         return
     with acting(place.path, by=by, now=now):
         if photo := find_home_photo(place.path):  # read again under the lock
-            attachments.drop(photo, by=by, now=now)
+            attachments.delete_attachment(photo, by=by, now=now)

@@ -11,7 +11,7 @@ from mulin.apps.press.actions.face import acting
 from mulin.apps.press.models import Identity
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.core.places.permission import need_at
+from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import Changed, Refusal
 from mulin.engines import identity
 
@@ -39,7 +39,7 @@ def choose(
     `based_on` is the version the form showed, 0 if there was no logo yet. None skips the conflict check,
     where nobody else can have chosen.
     """
-    need_at(by, VERB, place.path)
+    require_permission_at(by, VERB, place.path)
     try:
         face = identity.Face(" ".join(name.split()), " ".join(name_en.split()), hue % 360, motif)
     except identity.BadFace as bad:

@@ -29,12 +29,12 @@ from mulin.core import gate, jobs, news
 from mulin.core.gate import Viewer
 from mulin.core.jobs.kinds import Text
 from mulin.core.jobs.models import Job
-from mulin.core.jobs.work import Work
+from mulin.core.jobs.work import JobRun
 from mulin.core.places.models import Place
-from mulin.core.places.permission import need_at
+from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.locking import locked, locked_or_404
-from mulin.core.refusals import Changed, need
+from mulin.core.records.locking import lock_row, lock_row_or_404
+from mulin.core.refusals import Changed, require
 from mulin.engines.typeset import BadSheet
 from mulin.engines.typeset.newspaper import Dropped, Layout, page_pictures, spread
 from mulin.engines.typeset.newspaper import printed as sheet_of
@@ -65,15 +65,15 @@ def begin(
     *, place: Place, shape: Shape, by: Viewer, now: datetime, key: str = "", since: datetime | None = None
 ) -> Issue:
     """Create a place's next newspaper issue, offering the news since the last layout (or `since`)."""
-    need_at(by, PUBLISH, place.path)
-    need(shape.pages in (0, *PAGES), _("报纸是 1 版、2 版、4 版或 8 版。"))
+    require_permission_at(by, PUBLISH, place.path)
+    require(shape.pages in (0, *PAGES), _("报纸是 1 版、2 版、4 版或 8 版。"))
     with transaction.atomic():
-        earlier = idempotency.claim(key, now=now)
+        earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
             return Issue.objects.get(uuid=earlier)
         # Lock the place, so that two editors cannot open an issue with the same number at once.
         place = Place.objects.select_for_update(no_key=True).get(pk=place.pk)
-        need(
+        require(
             not Issue.objects.filter(place=place, printed_at=None).exists(),
             _("上一期还没有出版。先把它做完，再开新的一期。"),
         )
@@ -87,14 +87,14 @@ def begin(
             begun_at=now,
             **asdict(shape),
         )
-        idempotency.settle(key, str(issue.uuid))
+        idempotency.store_form_token_result(key, str(issue.uuid))
     offered = queries.offered(issue, now)  # takes a while, and nobody waits for it
     with transaction.atomic():
         sort_out(issue, offered)
     return issue
 
 
-def sort_out(issue: Issue, pieces: list[news.Piece]) -> None:
+def sort_out(issue: Issue, pieces: list[news.Story]) -> None:
     """Create or update a slot for each piece offered to an issue, keeping the editors' decisions."""
     known = {slot.key: slot for slot in issue.slots.all()}
     fresh = []
@@ -121,9 +121,9 @@ def sort_out(issue: Issue, pieces: list[news.Piece]) -> None:
 
 def _take(uuid: UUID, by: Viewer) -> Issue:
     """Lock an issue for editing, refusing if it is already printed."""
-    issue = locked_or_404(Issue, "place", uuid=uuid)
-    gate.need(by, PUBLISH, issue)
-    need(issue.printed_at is None, _("这一期已经出版，不能再改。要更正，请写更正。"))
+    issue = lock_row_or_404(Issue, "place", uuid=uuid)
+    gate.require_permission(by, PUBLISH, issue)
+    require(issue.printed_at is None, _("这一期已经出版，不能再改。要更正，请写更正。"))
     return issue
 
 
@@ -138,22 +138,22 @@ def lay_out_again(issue: Issue, *, by: Viewer, now: datetime, site: str = "") ->
 
 def _ask(issue: Issue, by: Viewer, now: datetime) -> Job:
     facts = {"issue": str(issue.uuid), "version": issue.version}
-    return jobs.ask(JOB, by=by, now=now, key=f"{JOB}:{issue.uuid}:{issue.version}", facts=facts)
+    return jobs.enqueue_job(JOB, by=by, now=now, key=f"{JOB}:{issue.uuid}:{issue.version}", facts=facts)
 
 
 def change(*, uuid: UUID, slot: UUID, edit: Edit, version: int, by: Viewer, now: datetime, site: str = "") -> Slot:
     """Save an editor's decision on a newspaper piece: rewrite, weight, fixed page, required or left out."""
     with transaction.atomic():
         issue = _take(uuid, by)
-        row = locked(Slot, uuid=slot)
+        row = lock_row(Slot, uuid=slot)
         if row is None or row.issue_id != issue.pk:
             raise Http404
         if row.version != version:
             raise Changed(_("您打开以后，有人改过这篇稿子。您写的还在，请对照新的内容再保存一次。"))
-        need(edit.page is None or 1 <= edit.page <= issue.most_pages, _("这一期没有这一版。"))
-        need(edit.weight is None or 1 <= edit.weight <= composing.LEAD, _("分量是 1 到 10。"))
-        need(len(edit.title) <= composing.TITLE, _("改写的标题最多 %(n)s 个字。") % {"n": composing.TITLE})
-        need(len(edit.deck) <= composing.DECK, _("改写的副题最多 %(n)s 个字。") % {"n": composing.DECK})
+        require(edit.page is None or 1 <= edit.page <= issue.most_pages, _("这一期没有这一版。"))
+        require(edit.weight is None or 1 <= edit.weight <= composing.LEAD, _("分量是 1 到 10。"))
+        require(len(edit.title) <= composing.TITLE, _("改写的标题最多 %(n)s 个字。") % {"n": composing.TITLE})
+        require(len(edit.deck) <= composing.DECK, _("改写的副题最多 %(n)s 个字。") % {"n": composing.DECK})
         if edit.text != row.text:
             row.written_by = by.ref if edit.text else ""
         row.stale = False
@@ -167,7 +167,7 @@ def change(*, uuid: UUID, slot: UUID, edit: Edit, version: int, by: Viewer, now:
 
 def reshape(*, uuid: UUID, shape: Shape, by: Viewer, now: datetime, site: str = "") -> Issue:
     """Save an issue's settings and queue a new layout, which also picks up the latest news."""
-    need(shape.pages in (0, *PAGES), _("报纸是 1 版、2 版、4 版或 8 版。"))
+    require(shape.pages in (0, *PAGES), _("报纸是 1 版、2 版、4 版或 8 版。"))
     with transaction.atomic():
         issue = _take(uuid, by)
         for name, value in asdict(shape).items():
@@ -201,7 +201,7 @@ def _stories(issue: Issue, pieces: list[Copy], now: datetime) -> Laid:
             stories.append(composing.as_story(piece, photos, issue.site))
         except BadSheet as wrong:
             refused[piece.key] = str(wrong)
-    need(stories, _("还没有稿子可以排。"))
+    require(stories, _("还没有稿子可以排。"))
     standing = {story.key for story in stories}
     layout = spread(
         stories,
@@ -259,7 +259,7 @@ def lay_out(*, uuid: UUID, version: int, now: datetime) -> bool:
     missing = [_("这些字没有字体，印成编号：%(signs)s") % {"signs": "，".join(made.missing)}] if made.missing else []
     with transaction.atomic():
         # The layout was computed without a lock, so check again that the issue has not changed meanwhile.
-        current = locked(Issue, uuid=uuid)
+        current = lock_row(Issue, uuid=uuid)
         if current is None or current.version != version or current.printed_at:
             return False
         standing = queries.standing(laid.pieces, pages)
@@ -302,7 +302,7 @@ def smaller(png: bytes) -> bytes:
     return out.getvalue()
 
 
-def _run(work: Work) -> None:
+def _run(work: JobRun) -> None:
     with work.held():
         lay_out(uuid=UUID(work.facts["issue"]), version=work.facts["version"], now=work.now())
 

@@ -19,17 +19,17 @@ from mulin.apps.press.rules.methods import DRAFT, SHOWN, Card
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.core.places.permission import need_at
+from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked
-from mulin.core.records.writing import Writer, writing
-from mulin.core.refusals import Changed, need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.locking import lock_row
+from mulin.core.records.writing import RegisterWriter, write_to_register
+from mulin.core.refusals import Changed, require
 
 THREAD = "method"
 
 
-def _begin(writer: Writer, method: Method, verb: str, payload: dict[str, Any]) -> Method:
+def _begin(writer: RegisterWriter, method: Method, verb: str, payload: dict[str, Any]) -> Method:
     """Open a new method's thread, save the method and write its first register entry."""
     method.place_path, method.state = method.place.path, rules.step("", verb)
     method.thread = writer.open_thread(
@@ -37,7 +37,7 @@ def _begin(writer: Writer, method: Method, verb: str, payload: dict[str, Any]) -
         place_code=method.place.code,
         place_path=method.place.path,
         state=method.state,
-        year=local_day(writer.now).year,
+        year=to_local_date(writer.now).year,
         title=method.card.title,
         public=method.state == SHOWN,
     )
@@ -46,7 +46,7 @@ def _begin(writer: Writer, method: Method, verb: str, payload: dict[str, Any]) -
     return method
 
 
-def _move(writer: Writer, method: Method, verb: str, payload: dict[str, Any]) -> None:
+def _move(writer: RegisterWriter, method: Method, verb: str, payload: dict[str, Any]) -> None:
     """Write a register entry for a method and update the state of the method and its thread."""
     method.state = rules.step(method.state, verb)
     writer.add_entry(method.thread, verb, payload)
@@ -64,23 +64,25 @@ def _by_number(number: str) -> Method:
 
 def write(*, card: Card, place: Place, by: Viewer, now: datetime, key: str = "") -> Method:
     """Create a working method as a draft that the public cannot see yet."""
-    need_at(by, WRITE, place.path)
+    require_permission_at(by, WRITE, place.path)
     rules.check(card)
-    with writing(by=by, now=now) as writer:
-        earlier = idempotency.claim(key, now=now)
+    with write_to_register(by=by, now=now) as writer:
+        earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
             return _by_number(earlier)
         method = _begin(writer, Method(place=place, content=canon.dumps(card.plain())), "method_written", {})
-        idempotency.settle(key, method.thread.number)
+        idempotency.store_form_token_result(key, method.thread.number)
     return method
 
 
 def copy(*, number: str, place: Place, by: Viewer, now: datetime) -> Method:
     """Copy a working method to a place for adaptation; a second call returns the first copy."""
-    need_at(by, WRITE, place.path)
-    original = gate.get(Method.objects.select_related("thread", "place"), by, "list", thread__number=number)
-    need(original.home or original.place_id != place.pk, _("这就是你们自己的工作法。"))
-    with writing(by=by, now=now) as writer:
+    require_permission_at(by, WRITE, place.path)
+    original = gate.get_visible_or_404(
+        Method.objects.select_related("thread", "place"), by, "list", thread__number=number
+    )
+    require(original.home or original.place_id != place.pk, _("这就是你们自己的工作法。"))
+    with write_to_register(by=by, now=now) as writer:
         # Lock the original's thread, so that two simultaneous requests cannot both create a copy.
         writer.lock_thread(number)
         earlier = original.copies.select_related("thread", "place").filter(place=place, home="").first()
@@ -94,10 +96,10 @@ def copy(*, number: str, place: Place, by: Viewer, now: datetime) -> Method:
 def take(number: str, by: Viewer, verb: str) -> Method:
     """Lock and return a working method, raising 404 unless the viewer has the permission."""
     uuid = Method.objects.filter(thread__number=number).values_list("uuid", flat=True).first()
-    method = locked(Method, "thread", "place", uuid=uuid) if uuid else None
+    method = lock_row(Method, "thread", "place", uuid=uuid) if uuid else None
     if method is None:
         raise Http404
-    gate.need(by, verb, method)
+    gate.require_permission(by, verb, method)
     return method
 
 
@@ -110,9 +112,9 @@ def change(*, number: str, card: Card, based_on: int, by: Viewer, now: datetime)
         Somebody else wrote in it after the form was opened; `based_on` is the revision she saw.
     """
     rules.check(card)
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         method = take(number, by, WRITE)
-        need(not method.home, _("这是别处的工作法，不能改。可以学过来，再改成适合这里的。"))
+        require(not method.home, _("这是别处的工作法，不能改。可以学过来，再改成适合这里的。"))
         content = canon.dumps(card.plain())
         if content == method.content:
             return method
@@ -120,7 +122,7 @@ def change(*, number: str, card: Card, based_on: int, by: Viewer, now: datetime)
             raise Changed(_("您打开以后，有人改过这张工作法。您写的还在，请对照新的内容再保存一次。"))
         method.content, method.revision = content, method.revision + 1
         if method.state == SHOWN:
-            gate.need(by, PUBLISH, method)
+            gate.require_permission(by, PUBLISH, method)
             _move(writer, method, "method_shown", _said(method))
         else:
             method.save()
@@ -130,7 +132,7 @@ def change(*, number: str, card: Card, based_on: int, by: Viewer, now: datetime)
 
 def show(*, number: str, by: Viewer, now: datetime) -> Method:
     """Make a working method public for anybody to read and copy; a second call does nothing."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         method = take(number, by, PUBLISH)
         if method.state != SHOWN:
             _move(writer, method, "method_shown", _said(method))
@@ -139,9 +141,9 @@ def show(*, number: str, by: Viewer, now: datetime) -> Method:
 
 def withdraw(*, number: str, by: Viewer, now: datetime) -> Method:
     """Withdraw a published working method; its copies remain and still name their source."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         method = take(number, by, PUBLISH)
-        need(method.state != DRAFT, _("还没有给大家看，不用收回。"))
+        require(method.state != DRAFT, _("还没有给大家看，不用收回。"))
         if method.state == SHOWN:
             _move(writer, method, "method_withdrawn", {})
     return method
@@ -149,12 +151,12 @@ def withdraw(*, number: str, by: Viewer, now: datetime) -> Method:
 
 def bring(*, data: bytes, place: Place, by: Viewer, now: datetime) -> Method:
     """Import a working method and its ancestors from another installation's file, all or nothing."""
-    need_at(by, PUBLISH, place.path)
+    require_permission_at(by, PUBLISH, place.path)
     sent = method_file.opened(data)
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         known = {str(row.uuid): row for row in _here(sent)}
         first = known.get(sent[0].uuid)
-        need(
+        require(
             first is None or (first.home and first.revision < sent[0].revision),
             _("这张工作法这里已经有了：%(number)s。") % {"number": first.thread.number if first else ""},
         )
@@ -171,7 +173,7 @@ def _here(sent: list[Sent]) -> list[Method]:
     return list(rows.select_related("thread", "place").order_by("pk"))
 
 
-def _keep(writer: Writer, sent: Sent, known: Method | None, above: Method | None, place: Place) -> Method:
+def _keep(writer: RegisterWriter, sent: Sent, known: Method | None, above: Method | None, place: Place) -> Method:
     """Store one imported method if it is new or a later revision; never overwrite a local method."""
     if known is not None and (not known.home or known.revision >= sent.revision):
         return known

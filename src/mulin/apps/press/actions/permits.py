@@ -19,8 +19,8 @@ from mulin.apps.press.rules import permits as rules
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
-from mulin.core.refusals import need
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require
 
 
 def _reset_drafts(permit: Permit, by: Viewer, now: datetime) -> None:
@@ -30,18 +30,18 @@ def _reset_drafts(permit: Permit, by: Viewer, now: datetime) -> None:
 
 def enter(*, permit: Permit, by: Viewer, now: datetime, key: str = "") -> None:
     """Validate and store an unsaved printing permit."""
-    gate.need(by, PUBLISH, permit)
-    need(permit.ends_on >= max(permit.starts_on, local_day(now)), _("到期的日子不对，请再看一看。"))
+    gate.require_permission(by, PUBLISH, permit)
+    require(permit.ends_on >= max(permit.starts_on, to_local_date(now)), _("到期的日子不对，请再看一看。"))
     if permit.internal:
-        need(not rules.reserved(permit.name), _("内部资料不能叫“××报”“××刊”“××杂志”。请照准印证上的名称填。"))
-        need(rules.within_a_year(permit.starts_on, permit.ends_on), _("准印证的有效期最长 1 年。"))
-        need(permit.readers and permit.copies, _("内部资料要写明发送对象和印数。"))
+        require(not rules.reserved(permit.name), _("内部资料不能叫“××报”“××刊”“××杂志”。请照准印证上的名称填。"))
+        require(rules.within_a_year(permit.starts_on, permit.ends_on), _("准印证的有效期最长 1 年。"))
+        require(permit.readers and permit.copies, _("内部资料要写明发送对象和印数。"))
     else:
         permit.number = unicodedata.normalize("NFKC", permit.number).upper().replace("—", "-")
-        need(rules.SERIAL.fullmatch(permit.number), _("国内统一连续出版物号像这样写：CN 00-0000。"))
-        need(permit.record, _("公开发行的报纸要写明版本记录。"))
+        require(rules.SERIAL.fullmatch(permit.number), _("国内统一连续出版物号像这样写：CN 00-0000。"))
+        require(permit.record, _("公开发行的报纸要写明版本记录。"))
     with transaction.atomic():
-        if idempotency.claim(key, now=now) is None:
+        if idempotency.claim_form_token(key, now=now) is None:
             permit.set_by, permit.set_at = by.ref, now
             permit.save()
             # The permit is printed on the pages, so unprinted issues need a new layout.
@@ -51,13 +51,13 @@ def enter(*, permit: Permit, by: Viewer, now: datetime, key: str = "") -> None:
 def retire(*, uuid: UUID, by: Viewer, now: datetime) -> None:
     """Stop using a permit that was mistyped, handed back or will not be renewed."""
     with transaction.atomic():
-        permit = gate.get(Permit.objects.all(), by, "desk", uuid=uuid)
+        permit = gate.get_visible_or_404(Permit.objects.all(), by, "desk", uuid=uuid)
         if Permit.objects.filter(pk=permit.pk, retired_at=None).update(retired_at=now):
             _reset_drafts(permit, by, now)
 
 
 def sample_sent(*, uuid: UUID, by: Viewer, now: datetime) -> None:
     """Record that a sample copy of an issue went to the authority today."""
-    issue = gate.get(Issue.objects.all(), by, "desk", uuid=uuid)
-    need(issue.printed_at and issue.internal, _("这一期不用送样本。"))
-    Issue.objects.filter(pk=issue.pk, sample_on=None).update(sample_on=local_day(now))
+    issue = gate.get_visible_or_404(Issue.objects.all(), by, "desk", uuid=uuid)
+    require(issue.printed_at and issue.internal, _("这一期不用送样本。"))
+    Issue.objects.filter(pk=issue.pk, sample_on=None).update(sample_on=to_local_date(now))

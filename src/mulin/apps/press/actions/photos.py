@@ -20,15 +20,15 @@ from mulin.apps.press.models import Article, Issue, Photo, Praise, State
 from mulin.core import gate, news
 from mulin.core.events import ConsentWithdrawn
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.people.actions.consents import give_consent
-from mulin.core.people.consent import is_child
+from mulin.core.people.actions.consents import record_consent
+from mulin.core.people.consent import may_be_under_14
 from mulin.core.people.models import Person, Purpose
-from mulin.core.people.queries import allows
+from mulin.core.people.queries import has_consented
 from mulin.core.records import attachments
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
-from mulin.core.records.writing import writing
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import Refusal, require
 
 OPEN = (State.DRAFT, State.REVIEW, State.PUBLISHED)
 SAY = gettext_lazy("请写明照片上是什么、是谁拍的。")
@@ -48,18 +48,18 @@ class Taken:
 def _agree(person: Person, photo: Photo, by: Viewer, now: datetime) -> None:
     """Record a person's consent to a photo; for a child, require the guardian's consent on record."""
     number = photo.file.thread.number
-    if is_child(person.birth_year, local_day(now), person.birth_date):
+    if may_be_under_14(person.birth_year, to_local_date(now), person.birth_date):
         refusal = _("%(name)s未满十四周岁。请先在孩子的资料里记下监护人同意用照片。") % {"name": person.name}
-        need(allows(person, Purpose.PHOTO, subject=number, now=now), refusal)
+        require(has_consented(person, Purpose.PHOTO, subject=number, now=now), refusal)
     else:
         wording = _("可以在社区报和社区网上用有我的这张照片，并写上我的名字：%(alt)s") % {"alt": photo.alt}
-        give_consent(person=person, purpose=Purpose.PHOTO, subject=number, wording=wording[:300], by=by, now=now)
+        record_consent(person=person, purpose=Purpose.PHOTO, subject=number, wording=wording[:300], by=by, now=now)
 
 
 def _need_named(people: str, shown: Sequence[Person]) -> None:
     if shown and people != Photo.People.AGREED:
         raise Refusal(_("照片上有认得出的人，要他们都同意才能用。"))
-    need(shown or people == Photo.People.NOBODY, _("请写明认得出的是哪几位，他们以后才能收回同意。"))
+    require(shown or people == Photo.People.NOBODY, _("请写明认得出的是哪几位，他们以后才能收回同意。"))
 
 
 def _article(photo: Photo) -> UUID:
@@ -70,7 +70,7 @@ def _article(photo: Photo) -> UUID:
 
 def name_people(*, issue: Issue, key: str, people: str, shown: Sequence[Person], by: Viewer, now: datetime) -> Photo:
     """Record who is on a photo that a newspaper piece took from its matter; earlier names are kept."""
-    gate.need(by, PUBLISH, issue)
+    gate.require_permission(by, PUBLISH, issue)
     _need_named(people, shown)
     taken = [piece.photo.file for piece in issue.pieces if piece.key == key and piece.photo]
     with transaction.atomic():
@@ -96,14 +96,14 @@ def add(*, uuid: UUID, data: bytes, taken: Taken, by: Viewer, now: datetime) -> 
     if not alt or not credit:
         raise Refusal(str(SAY))
     _need_named(taken.people, taken.shown)
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         article = take(uuid, by)
         if article.state == State.PUBLISHED:
-            gate.need(by, PUBLISH, article)
+            gate.require_permission(by, PUBLISH, article)
             await_review(article, [by.ref], now)
         if article.state not in OPEN:
             raise Refusal(_("这篇文章现在是“%(state)s”，不能加照片。") % {"state": article.get_state_display()})
-        file = attachments.keep(article.thread, data, role="article", audience=Attachment.PUBLIC, now=now)
+        file = attachments.create_attachment(article.thread, data, role="article", audience=Attachment.PUBLIC, now=now)
         if file.content_type != "image/jpeg":
             raise Refusal(_("这里只放照片。"))
         last = article.photos.aggregate(last=Max("number"))["last"] or 0
@@ -133,10 +133,10 @@ def describe(*, photo: Photo, alt: str, credit: str, focus: tuple[int, int], by:
     photo.focus_x, photo.focus_y = focus
     if not photo.alt or not photo.credit:
         raise Refusal(str(SAY))
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         article = take(_article(photo), by)
         if article.state == State.PUBLISHED:
-            gate.need(by, PUBLISH, article)
+            gate.require_permission(by, PUBLISH, article)
         if (
             not Photo.objects.filter(pk=photo.pk, alt=photo.alt, credit=photo.credit).exists()
             and article.state != State.DRAFT
@@ -148,11 +148,11 @@ def describe(*, photo: Photo, alt: str, credit: str, focus: tuple[int, int], by:
 
 def remove(*, photo: Photo, by: Viewer, now: datetime) -> None:
     """Remove a photo and its file from an article, even a published one."""
-    with writing(by=by, now=now):
+    with write_to_register(by=by, now=now):
         article = take(_article(photo), by)
         if article.state != State.DRAFT:
             mask(uuid=article.uuid, photos=[photo.number], names=(), now=now)
-        attachments.drop(photo.file, by=by, now=now)
+        attachments.delete_attachment(photo.file, by=by, now=now)
 
 
 def take_back(person: Person, photos: Sequence[Photo], *, by: Viewer, now: datetime) -> None:
@@ -167,11 +167,11 @@ def take_back(person: Person, photos: Sequence[Photo], *, by: Viewer, now: datet
     files = [*copies, *(photo.file for photo in photos)]
     take_out(files=[str(file.uuid) for file in files], names=[person.name], keys=keys, now=now)
     for copy in copies:
-        attachments.drop(copy, by=by, now=now)
+        attachments.delete_attachment(copy, by=by, now=now)
     for photo in photos:
         if photo.article:
             mask(uuid=photo.article.uuid, photos=[photo.number], names=[person.name], now=now)
-        attachments.drop(photo.file, by=by, now=now)
+        attachments.delete_attachment(photo.file, by=by, now=now)
 
 
 def unname(person: Person, *, now: datetime, subject: str = "") -> None:

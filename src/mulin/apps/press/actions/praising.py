@@ -19,14 +19,14 @@ from mulin.apps.press.actions.writing import Wording, begin, mask, move, take
 from mulin.apps.press.models import Article, Kind, Praise, State
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.people.actions.consents import give_consent, withdraw_consent
+from mulin.core.people.actions.consents import record_consent, withdraw_consent
 from mulin.core.people.models import Person, Purpose
 from mulin.core.places.models import Place
-from mulin.core.places.queries import community_path
+from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency
 from mulin.core.records.models import Thread
-from mulin.core.records.writing import writing
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import Refusal, require
 
 GONE = ("withdrawn", "mistake")  # states of a voice on which nobody works any more
 WHY = "本人不愿意再登了"  # stands in the register, which is Chinese
@@ -34,7 +34,7 @@ WHY = "本人不愿意再登了"  # stands in the register, which is Chinese
 
 def voice_of(number: str, by: Viewer) -> Thread:
     """Return a voice's thread, raising 404 unless the viewer may read its text."""
-    thread = gate.get(Thread.objects.filter(kind__in=["voice", "matter"]), by, "read", number=number)
+    thread = gate.get_visible_or_404(Thread.objects.filter(kind__in=["voice", "matter"]), by, "read", number=number)
     if not by.can("voice.read", thread.place_path):
         raise Http404
     return thread
@@ -43,11 +43,11 @@ def voice_of(number: str, by: Viewer) -> Thread:
 def propose(*, voice: str, person: Person, said: Wording, by: Viewer, now: datetime, key: str = "") -> Article:
     """Create a draft article about a person who was praised in a voice."""
     thread = voice_of(voice, by)
-    need(thread.state not in GONE, _("这条诉求已经收回了，不能再写成文章。"))
-    need(by.person != str(person.uuid), _("表扬的是您本人，请别的同事来写。"))
-    place = Place.objects.get(path=community_path(thread.place_path))
-    with writing(by=by, now=now) as writer:
-        earlier = idempotency.claim(key, now=now)
+    require(thread.state not in GONE, _("这条诉求已经收回了，不能再写成文章。"))
+    require(by.person != str(person.uuid), _("表扬的是您本人，请别的同事来写。"))
+    place = Place.objects.get(path=get_community_path(thread.place_path))
+    with write_to_register(by=by, now=now) as writer:
+        earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
             return Article.objects.select_related("thread").get(uuid=earlier)
         writer.lock_thread(voice)
@@ -55,11 +55,11 @@ def propose(*, voice: str, person: Person, said: Wording, by: Viewer, now: datet
         known = Praise.objects.filter(voice=voice, person=person).exclude(article__state=State.DROPPED, declined=False)
         if before := known.select_related("article__thread").first():
             facts = {"name": person.name, "number": before.article.thread.number}
-            need(not before.declined, _("问过%(name)s了，本人不愿意登。") % facts)
+            require(not before.declined, _("问过%(name)s了，本人不愿意登。") % facts)
             raise Refusal(_("这条表扬已经为%(name)s写过一篇：%(number)s。") % facts)
         article = begin(said=replace(said, kind=Kind.PRAISE), place=place, by=by, now=now)
         Praise.objects.create(article=article, person=person, voice=voice)
-        idempotency.settle(key, str(article.uuid))
+        idempotency.store_form_token_result(key, str(article.uuid))
     return article
 
 
@@ -72,10 +72,10 @@ def _praise(uuid: UUID, by: Viewer) -> Praise:
 
 def agree(*, uuid: UUID, by: Viewer, now: datetime, given_by: Person | None = None) -> None:
     """Record that the praised person knows the article and consents; `given_by` is a child's guardian."""
-    with writing(by=by, now=now):
+    with write_to_register(by=by, now=now):
         praise = _praise(uuid, by)
-        need(praise.article.state == State.DRAFT, _("这篇文章现在不能这样做，可能同事刚处理过。请看最新状态。"))
-        give_consent(
+        require(praise.article.state == State.DRAFT, _("这篇文章现在不能这样做，可能同事刚处理过。请看最新状态。"))
+        record_consent(
             person=praise.person,
             purpose=Purpose.NEWS,
             subject=praise.article.thread.number,
@@ -89,7 +89,7 @@ def agree(*, uuid: UUID, by: Viewer, now: datetime, given_by: Person | None = No
 
 def decline(*, uuid: UUID, by: Viewer, now: datetime) -> None:
     """Record that the praised person refuses the article, before or after publication."""
-    with writing(by=by, now=now):
+    with write_to_register(by=by, now=now):
         praise = _praise(uuid, by)
         number = praise.article.thread.number
         # The handler of ConsentWithdrawn takes the article down.
@@ -102,7 +102,7 @@ def take_down(rows: QuerySet[Praise], *, now: datetime) -> None:
     Removing the name is not enough: the article would still be about that person.
     """
     for praise in rows.filter(declined=False).select_related("article", "person").order_by("pk"):
-        with writing(by=SYSTEM, now=now) as writer:
+        with write_to_register(by=SYSTEM, now=now) as writer:
             uuid, names = praise.article.uuid, [praise.person.name]
             mask(uuid=uuid, photos=(), names=names, now=now)
             article = take(uuid, SYSTEM)

@@ -12,19 +12,19 @@ from mulin.apps.press.actions.writing import PUBLISH, await_review, move, need_p
 from mulin.apps.press.models import Article, Kind, Praise, Review, State
 from mulin.apps.press.rules.blocks import words
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.records.writing import Writer, writing
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.writing import RegisterWriter, write_to_register
+from mulin.core.refusals import Refusal, require
 
 
 def send(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         article = take(uuid, by)
         if not words(article.parts):
             raise Refusal(_("正文还空着。"))
         need_photos(article)
         if article.kind == Kind.PRAISE:
             agreed = Praise.objects.filter(article=article).exclude(agreed_at=None)
-            need(agreed.exists(), _("被表扬的人还没有同意。请先问本人。"))
+            require(agreed.exists(), _("被表扬的人还没有同意。请先问本人。"))
         move(writer, article, "article_sent", {"revision": article.version})
     return article
 
@@ -45,13 +45,13 @@ def _reviewed(article: Article) -> None:
 
 def hang(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
     """Publish an urgent notice before its review."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         article = take(uuid, by)
         authors = list_authors(article) | {by.ref}
-        need(article.kind == Kind.NOTICE, _("只有紧急公告可以先发布、后审核。"))
-        need(not article.expire_at or article.expire_at > now, _("这篇文章到期的日子比发布还早。请先改日子。"))
+        require(article.kind == Kind.NOTICE, _("只有紧急公告可以先发布、后审核。"))
+        require(not article.expire_at or article.expire_at > now, _("这篇文章到期的日子比发布还早。请先改日子。"))
         returned = article.reviews.filter(revision=article.version, verdict=Review.Verdict.RETURNED)
-        need(not returned.exclude(by__in=authors).exists(), _("这一稿被退回过，请先改好。"))
+        require(not returned.exclude(by__in=authors).exists(), _("这一稿被退回过，请先改好。"))
         article.publish_at = now
         move(writer, article, "article_hung", {"content": article.digest}, "publish_at")
         await_review(article, authors, now)
@@ -61,10 +61,10 @@ def hang(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
 
 def confirm(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
     """Approve content that is already public: an urgent notice, a correction or a later photo."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         article = take(uuid, by, PUBLISH)
-        need(article.state == State.PUBLISHED and article.unreviewed_at, _("这一篇不需要补审，可能同事刚审过。"))
-        need(by.ref not in article.unreviewed_by.split(), _("这是您写的或发布的，要请同事审核。"))
+        require(article.state == State.PUBLISHED and article.unreviewed_at, _("这一篇不需要补审，可能同事刚审过。"))
+        require(by.ref not in article.unreviewed_by.split(), _("这是您写的或发布的，要请同事审核。"))
         writer.add_entry(article.thread, "article_reviewed", {"revision": article.version})
         _reviewed(article)
         _look(article, Review.Verdict.APPROVED, "", by, now)
@@ -81,7 +81,7 @@ def give_back(*, uuid: UUID, note: str, by: Viewer, now: datetime) -> Article:
     """Return an article to draft with a note on what to change; its writer may do so too."""
     if not note.strip():
         raise Refusal(_("请写明要改什么。"))
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         article = take(uuid, by)
         article.publish_at = None
         move(writer, article, "article_returned", {}, "publish_at")
@@ -91,13 +91,13 @@ def give_back(*, uuid: UUID, note: str, by: Viewer, now: datetime) -> Article:
 
 def approve(*, uuid: UUID, by: Viewer, now: datetime, on: datetime | None = None, note: str = "") -> Article:
     """Approve an article for publication now or at a later time; its authors may not approve it."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         article = take(uuid, by, PUBLISH)
         if by.ref in list_authors(article):
             raise Refusal(_("这篇文章您参与过撰写，要请同事审核发布。"))
         if article.kind == Kind.PRAISE and by.person:
             hers = Praise.objects.filter(article=article, person__uuid=by.person)
-            need(not hers.exists(), _("表扬的是您本人，要请同事审核发布。"))
+            require(not hers.exists(), _("表扬的是您本人，要请同事审核发布。"))
         begins = max(on or now, now)
         if article.expire_at and article.expire_at <= begins:
             raise Refusal(_("这篇文章到期的日子比发布还早。请先改日子。"))
@@ -111,7 +111,7 @@ def approve(*, uuid: UUID, by: Viewer, now: datetime, on: datetime | None = None
     return article
 
 
-def _publish(writer: Writer, article: Article) -> None:
+def _publish(writer: RegisterWriter, article: Article) -> None:
     move(writer, article, "article_published", {"content": article.digest}, "publish_at")
     search.refresh(article)
 
@@ -121,7 +121,7 @@ def appear(*, now: datetime) -> int:
     count = 0
     due = Article.objects.filter(state=State.SCHEDULED, publish_at__lte=now)
     for uuid in due.order_by("publish_at", "pk").values_list("uuid", flat=True):
-        with writing(by=SYSTEM, now=now) as writer:
+        with write_to_register(by=SYSTEM, now=now) as writer:
             article = take(uuid, SYSTEM, PUBLISH)
             # Checked again under the lock: the article may have been returned since the query.
             if article.state == State.SCHEDULED and article.publish_at and article.publish_at <= now:
@@ -135,7 +135,7 @@ def withdraw(*, uuid: UUID, why: str, by: Viewer, now: datetime) -> Article:
     why = " ".join(why.split())
     if not why:
         raise Refusal(_("请写明为什么撤下，读者会看到。"))
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         article = take(uuid, by, PUBLISH)
         article.why = why[:300]
         move(writer, article, "article_withdrawn", {"why": article.why}, "why")
@@ -145,7 +145,7 @@ def withdraw(*, uuid: UUID, why: str, by: Viewer, now: datetime) -> Article:
 
 def drop(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
     """Discard an article that was never published."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         article = take(uuid, by)
         move(writer, article, "article_dropped", {})
     return article

@@ -16,17 +16,17 @@ from mulin.apps.press.rules.signs import HEADINGS, MOST, dump
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.core.places.permission import need_at
-from mulin.core.places.walking import Ground, ground
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.walking import WalkingMap, load_walking_map
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 VERB = "map.edit"
 
 
-def _ground(now: datetime) -> Ground:
-    known = ground(now)
+def _ground(now: datetime) -> WalkingMap:
+    known = load_walking_map(now)
     if known is None:
         raise Refusal(_("还没有路网，算不出要走几分钟。"))
     return known
@@ -44,7 +44,7 @@ def plan(
     key: str = "",
 ) -> Sign:
     """Create a planned street sign and compute its arrows and walking times."""
-    need_at(by, VERB, place.path)
+    require_permission_at(by, VERB, place.path)
     title = " ".join(name.split())[:40]
     if not title:
         raise Refusal(_("请写牌子立在哪里，比如“北门口”。"))
@@ -57,14 +57,14 @@ def plan(
     if not found:
         raise Refusal(_("从这里走二十分钟，选的地方一处也到不了。请看看地点对不对。"))
     with acting(place.path, by=by, now=now) as acts:
-        if (earlier := idempotency.claim(key, now=now)) is not None:
+        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Sign.objects.get(uuid=earlier)
         row = Sign.objects.create(
             place=place, place_path=place.path, kind=kind, name=title, needs=" ".join(dict.fromkeys(needs)),
             arrows=dump(found), computed_at=now, network=known.version, made_by=by.ref, **spot._asdict(),
         )  # fmt: skip
         acts.add_entry("sign_planned", sign=str(row.uuid), name=title, kind=kind)
-        idempotency.settle(key, str(row.uuid))
+        idempotency.store_form_token_result(key, str(row.uuid))
     return row
 
 
@@ -72,7 +72,7 @@ def _taken(uuid: UUID, by: Viewer) -> Sign:
     row = Sign.objects.select_for_update(no_key=True).filter(uuid=uuid).first()
     if row is None:
         raise Http404
-    gate.need(by, "change", row)
+    gate.require_permission(by, "change", row)
     return row
 
 
@@ -90,7 +90,7 @@ def put_up(*, sign: Sign, by: Viewer, now: datetime) -> Sign:
         if not found:
             raise Refusal(_("牌子上的地方现在一处也走不到，拆掉它吧。"))
         again = row.state == SignState.STANDING
-        row.state, row.installed_on = SignState.STANDING, local_day(now)
+        row.state, row.installed_on = SignState.STANDING, to_local_date(now)
         row.arrows, row.computed_at, row.network = dump(found), now, known.version
         row.save()
         acts.add_entry("sign_renewed" if again else "sign_put_up", sign=str(row.uuid), name=row.name, kind=row.kind)

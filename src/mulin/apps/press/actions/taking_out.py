@@ -24,10 +24,10 @@ from mulin.apps.press.rules.masking import masked
 from mulin.core import jobs
 from mulin.core.events import FileRemoved
 from mulin.core.gate import SYSTEM
-from mulin.core.jobs.work import Work
-from mulin.core.places.acts import acts_of
+from mulin.core.jobs.work import JobRun
+from mulin.core.places.acts import write_place_entries
 from mulin.core.records import attachments
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import lock_row
 from mulin.engines.typeset import BadSheet, NoFont
 from mulin.engines.typeset.newspaper import Layout, page_pictures, printed, spread
 
@@ -54,7 +54,7 @@ def take_out(
     for text in (*files, *names):
         touched |= Q(content__contains=text)
     for uuid in list(Issue.objects.filter(touched).order_by("pk").values_list("uuid", flat=True)):
-        issue = locked(Issue, "place", uuid=uuid)
+        issue = lock_row(Issue, "place", uuid=uuid)
         if issue is None:
             continue
         pieces = [replace(one, photo=None) if one.photo and one.photo.file in files else one for one in issue.pieces]
@@ -94,16 +94,16 @@ def _recall(issue: Issue, now: datetime) -> None:
     issue.remarks = "[]"  # they quote headlines
     issue.save(update_fields=["content", "remarks"])
     keep_pictures(issue, [])
-    with acts_of(issue.place_path, kind=KIND, title=issue.name, by=SYSTEM, now=now, public=True) as acts:
+    with write_place_entries(issue.place_path, kind=KIND, title=issue.name, by=SYSTEM, now=now, public=True) as acts:
         for output in issue.outputs.select_related("file"):
             output.delete()
-            attachments.drop(output.file, by=SYSTEM, now=now)
+            attachments.delete_attachment(output.file, by=SYSTEM, now=now)
         acts.add_entry("issue_recalled", name=issue.name, issue=issue.number)
     if pages <= AT_ONCE:
         with suppress(BadSheet, NoFont):  # the job tries again and reports the cause
             reprint(uuid=issue.uuid, pages=pages, now=now)
             return
-    jobs.ask(JOB, by=SYSTEM, now=now, facts={"issue": str(issue.uuid), "pages": pages})
+    jobs.enqueue_job(JOB, by=SYSTEM, now=now, facts={"issue": str(issue.uuid), "pages": pages})
 
 
 def reprint(*, uuid: UUID, pages: int, now: datetime) -> None:
@@ -114,7 +114,7 @@ def reprint(*, uuid: UUID, pages: int, now: datetime) -> None:
     issue.content = composing.dump(queries.standing(issue.pieces, first_pages(layout)))
     made = {Output.Kind.PAPER: printed(paper, layout).pdf, Output.Kind.LARGE: large_print(issue, paper)}
     pictures = [smaller(png) for png in page_pictures(paper, layout, ppi=PPI)]
-    with acts_of(issue.place_path, kind=KIND, title=issue.name, by=SYSTEM, now=now, public=True) as acts:
+    with write_place_entries(issue.place_path, kind=KIND, title=issue.name, by=SYSTEM, now=now, public=True) as acts:
         unchanged = Issue.objects.filter(pk=issue.pk, content=content).exclude(printed_at=None)
         if not issue.outputs.exists() and unchanged.update(content=issue.content):
             keep_pictures(issue, pictures)
@@ -122,7 +122,7 @@ def reprint(*, uuid: UUID, pages: int, now: datetime) -> None:
             acts.add_entry("issue_reprinted", name=issue.name, issue=issue.number, files=files)
 
 
-def _run(work: Work) -> None:
+def _run(work: JobRun) -> None:
     with work.held():
         reprint(uuid=UUID(work.facts["issue"]), pages=work.facts["pages"], now=work.now())
 

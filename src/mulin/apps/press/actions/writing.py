@@ -25,9 +25,9 @@ from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.models import Place
 from mulin.core.records import idempotency
-from mulin.core.records.days import end_of, local_day
-from mulin.core.records.locking import locked_or_404
-from mulin.core.records.writing import Writer, writing
+from mulin.core.records.days import end_of_day, to_local_date
+from mulin.core.records.locking import lock_row_or_404
+from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Changed, Refusal
 
 THREAD, WRITE, PUBLISH = "article", "press.write", "press.publish"
@@ -51,12 +51,12 @@ class Wording:
 
 def take(uuid: UUID, by: Viewer, verb: str = WRITE) -> Article:
     """Lock and return an article, raising 404 unless the viewer has the permission."""
-    article = locked_or_404(Article, "thread", "place", uuid=uuid)
-    gate.need(by, verb, article)
+    article = lock_row_or_404(Article, "thread", "place", uuid=uuid)
+    gate.require_permission(by, verb, article)
     return article
 
 
-def move(writer: Writer, article: Article, verb: str, payload: dict[str, Any], *fields: str) -> None:
+def move(writer: RegisterWriter, article: Article, verb: str, payload: dict[str, Any], *fields: str) -> None:
     """Write a register entry for an article and update the state of the article and its thread."""
     article.state = course.step(article.state, verb)
     writer.add_entry(article.thread, verb, payload)
@@ -78,7 +78,7 @@ def _put(article: Article, said: Wording) -> None:
     if article.pk and (article.kind == Kind.PRAISE) != (said.kind == Kind.PRAISE):
         raise Refusal(_("好人好事要本人同意才能登，不能和别的文章互相改。"))
     article.kind, article.blocks = said.kind, dump(said.blocks)
-    article.expire_at = end_of(said.until) if said.until else None
+    article.expire_at = end_of_day(said.until) if said.until else None
 
 
 def _revise(article: Article, by: Viewer, now: datetime, correction: str = "") -> None:
@@ -96,8 +96,8 @@ def begin(*, said: Wording, place: Place, by: Viewer, now: datetime, key: str = 
         raise Http404
     article = Article(place=place, place_path=place.path, made_by=by.ref, made_at=now)
     _put(article, said)
-    with writing(by=by, now=now) as writer:
-        earlier = idempotency.claim(key, now=now)
+    with write_to_register(by=by, now=now) as writer:
+        earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
             return Article.objects.select_related("thread", "place").get(uuid=earlier)
         codes = place.path.strip("/").split("/")
@@ -106,13 +106,13 @@ def begin(*, said: Wording, place: Place, by: Viewer, now: datetime, key: str = 
             place_code=codes[1] if len(codes) > 1 else codes[0],
             place_path=place.path,
             state=State.DRAFT,
-            year=local_day(now).year,
+            year=to_local_date(now).year,
             title=article.title,
         )
         article.save()
         _revise(article, by, now)
         writer.add_entry(article.thread, "article_begun", {"kind": article.kind})
-        idempotency.settle(key, str(article.uuid))
+        idempotency.store_form_token_result(key, str(article.uuid))
     return article
 
 
@@ -136,7 +136,7 @@ def save(*, uuid: UUID, said: Wording, based_on: int, by: Viewer, now: datetime)
     Changed
         Somebody else wrote in it after the form was opened; `based_on` is the version she saw.
     """
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         article = take(uuid, by)
         if article.state != State.DRAFT:
             raise Refusal(_("这篇文章现在是“%(state)s”，不能直接改。") % {"state": article.get_state_display()})
@@ -152,7 +152,7 @@ def correct(*, uuid: UUID, said: Wording, correction: str, based_on: int, by: Vi
     correction = " ".join(correction.split())
     if not correction:
         raise Refusal(_("请写明更正了什么，读者会在文章下面看到。"))
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         article = take(uuid, by, PUBLISH)
         if not _changed(article, said, based_on):
             raise Refusal(_("文章没有改动，不用更正。"))
@@ -181,7 +181,7 @@ def _masked_words(said: str, photos: Collection[int], names: Collection[str]) ->
 
 def mask(*, uuid: UUID, photos: Collection[int], names: Collection[str], now: datetime) -> None:
     """Remove the given photos and names from an article and its earlier revisions."""
-    with writing(by=SYSTEM, now=now) as writer:
+    with write_to_register(by=SYSTEM, now=now) as writer:
         article = take(uuid, SYSTEM)
         for revision in article.revisions.all():
             revision.words = canon.dumps(_masked_words(revision.words, photos, names))

@@ -14,7 +14,7 @@ from mulin.apps.press.table import article_table
 from mulin.core import gate
 from mulin.core.access import naming
 from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.workbench import (
     Cell,
@@ -24,7 +24,7 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
     serve_list,
 )
@@ -52,29 +52,29 @@ def build_state_cell(row: Article) -> Cell:
 
 
 def _name_writers(rows: list[Article]) -> list[tuple[Article, str]]:
-    names = naming.names(row.made_by for row in rows)
+    names = naming.get_public_actor_names(row.made_by for row in rows)
     return [(row, names.get(row.made_by, "")) for row in rows]
 
 
-@page(verb=WRITE)
+@declare_page_access(verb=WRITE)
 def list_articles(request: Request) -> HttpResponse:
     """List the articles in one state, by default those waiting for the viewer's review."""
     viewer, asked = request.viewer, request.GET.get("state", "")
     piles = drafts.piles(viewer)
     first = State.REVIEW if piles[State.REVIEW] and viewer.can_somewhere(PUBLISH) else State.DRAFT
     state = asked if asked in {*STATES, "all"} else first
-    every = gate.visible(Article.objects.select_related("thread", "place"), viewer, "desk").order_by(
+    every = gate.filter_visible(Article.objects.select_related("thread", "place"), viewer, "desk").order_by(
         "-thread__changed_at", "-pk"
     )
     views = [
-        ListView(label, "?" if code == state != asked else f"?state={code}", piles.get(State(code)))
+        ListTab(label, "?" if code == state != asked else f"?state={code}", piles.get(State(code)))
         for code, (label, _style) in STATES.items()
     ]
     listing = Listing(
         title=gettext_lazy("文章公告"),
         rows=every if state == "all" else drafts.of_state(viewer, state),
         prepare=_name_writers,
-        views=[*views, ListView(_("全部"), "?state=all")],
+        views=[*views, ListTab(_("全部"), "?state=all")],
         filters=[
             SearchFilter(_("标题或编号"), ["title", "title_en", "thread__number"], storable=True),
             ChoiceFilter("kind", _("类别"), Kind.choices),

@@ -22,9 +22,9 @@ from mulin.apps.press.forms.articles import AgreeForm, NoteForm, PublishForm, Wh
 from mulin.apps.press.models import Article, Kind, Review, State
 from mulin.apps.press.queries import drafts, reading
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_action, serve_record
-from mulin.core.workbench.action_pages import requested_action
+from mulin.core.workbench.action_pages import get_requested_action
 from mulin.core.workbench.register_history import build_register_timeline
 
 LAYOUT = "press/layout.html"
@@ -190,10 +190,10 @@ def _build_actions(request: Request, row: Article) -> dict[str, Action]:
     return actions
 
 
-@page(verb=WRITE, post=True)
+@declare_page_access(verb=WRITE, post=True)
 def write(request: Request, number: str) -> HttpResponse:
     """Show an article's staff page; a submitted form that names no action goes to the editor."""
-    row, name = find_article(request, number), requested_action(request, "edit")
+    row, name = find_article(request, number), get_requested_action(request, "edit")
     draft, publishes = row.state == State.DRAFT, request.viewer.can(PUBLISH, row.place_path)
     if name == "edit":
         return edit_draft(request, row) if draft or request.method == "POST" else redirect(request.path)
@@ -209,7 +209,7 @@ def write(request: Request, number: str) -> HttpResponse:
     return serve_record(request, build_record(request, row), actions, next_step=edit if returned else step, links=links)
 
 
-@page(verb=WRITE, post=True)
+@declare_page_access(verb=WRITE, post=True)
 def act(request: Request, number: str, what: str) -> HttpResponse:
     """Serve one action of an article's staff page at its own URL."""
     row = find_article(request, number)
@@ -218,7 +218,7 @@ def act(request: Request, number: str, what: str) -> HttpResponse:
     return serve_action(request, build_record(request, row), action)
 
 
-@page(verb=WRITE)
+@declare_page_access(verb=WRITE)
 def changes(request: Request, number: str, version: int) -> HttpResponse:
     """Show how one version of an article differs from the previous one."""
     row = find_article(request, number)

@@ -19,17 +19,17 @@ from mulin.apps.press.models import Article, Review, State
 from mulin.apps.press.queries import drafts, reading
 from mulin.apps.press.rules.notation import Known
 from mulin.core import gate
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import places_for
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import list_permitted_places
 from mulin.core.refusals import Changed
-from mulin.core.submit import rebase, status, submit
+from mulin.core.submit import get_form_status_code, refusal_as_form_error, update_form_version
 from mulin.core.workbench import Link
 
 
 def find_article(request: Request, number: str) -> Article:
     """Return the article with a number, raising 404 unless the viewer writes for its place."""
     rows = Article.objects.select_related("thread", "place")
-    return gate.get(rows, request.viewer, "desk", thread__number=number)
+    return gate.get_visible_or_404(rows, request.viewer, "desk", thread__number=number)
 
 
 def _render_editor(request: Request, row: Article | None, known: Known, **context: Any) -> HttpResponse:
@@ -38,20 +38,20 @@ def _render_editor(request: Request, row: Article | None, known: Known, **contex
     if row is not None:
         context |= {"article": row, "parts": reading.parts(row), "photos": row.photos.all()}
         context["parent"] = Link(row.title, reverse("press:write", args=[row.thread.number]))
-    return render(request, "press/editor.html", context, status=status(request))
+    return render(request, "press/editor.html", context, status=get_form_status_code(request))
 
 
-@page(verb=WRITE, post=True)
+@declare_page_access(verb=WRITE, post=True)
 def new(request: Request) -> HttpResponse:
     """Show the editor for a new article and save it as a draft."""
     viewer = request.viewer
-    places = places_for(viewer, WRITE)
+    places = list_permitted_places(viewer, WRITE)
     kind = {"kind": request.GET["kind"]} if request.GET.get("kind") in dict(FREE) else {}
     known = reading.known(request.POST.get("place") or next(iter(places.values_list("path", flat=True)), ""))
     form = NewForm(request.POST or None, places=places, names=known, initial=kind)
     if request.method == "POST" and form.is_valid():
         data = form.cleaned_data
-        with submit(form):
+        with refusal_as_form_error(form):
             row = writing.begin(said=form.said(), place=data["place"], by=viewer, now=timezone.now(), key=data["key"])
             messages.success(request, _("草稿已保存。"), extra_tags="draft-article-new")
             return redirect("press:write", number=row.thread.number)
@@ -73,7 +73,7 @@ def edit_draft(request: Request, row: Article) -> HttpResponse:
     )
     if form.is_valid():
         by, now, based_on = request.viewer, timezone.now(), form.cleaned_data["based_on"] or 0
-        with submit(form) as tried:
+        with refusal_as_form_error(form) as tried:
             writing.save(uuid=row.uuid, said=form.said(), based_on=based_on, by=by, now=now)
             if "send" in request.POST:
                 reviewing.send(uuid=row.uuid, by=by, now=now)
@@ -82,7 +82,7 @@ def edit_draft(request: Request, row: Article) -> HttpResponse:
             return redirect("press:write", number=number)
         row.refresh_from_db()
         # Base the form on the current version, so that saving again after seeing the conflict succeeds.
-        rebase(form, row.version)
+        update_form_version(form, row.version)
         if isinstance(tried.refusal, Changed):
             theirs = drafts.difference(form.data["text"], row, known)
     review = row.reviews.order_by("-pk").first()
@@ -92,7 +92,7 @@ def edit_draft(request: Request, row: Article) -> HttpResponse:
     )
 
 
-@page(verb=PUBLISH, post=True)
+@declare_page_access(verb=PUBLISH, post=True)
 def correct(request: Request, number: str) -> HttpResponse:
     """Show or save the correction of a published article, with a note of what was wrong."""
     row = find_article(request, number)
@@ -102,7 +102,7 @@ def correct(request: Request, number: str) -> HttpResponse:
     form, theirs = CorrectionForm(request.POST or None, names=known, initial=CorrectionForm.words(row, known)), None
     if request.method == "POST" and form.is_valid():
         data = form.cleaned_data
-        with submit(form) as tried:
+        with refusal_as_form_error(form) as tried:
             writing.correct(
                 uuid=row.uuid,
                 said=form.said(),
@@ -114,7 +114,7 @@ def correct(request: Request, number: str) -> HttpResponse:
             messages.success(request, _("更正了，读者在文章下面看得到。"), extra_tags=f"draft-correct-{number}")
             return redirect("press:write", number=number)
         row.refresh_from_db()
-        rebase(form, row.version)
+        update_form_version(form, row.version)
         if isinstance(tried.refusal, Changed):
             theirs = drafts.difference(data["text"], row, known)
     return _render_editor(

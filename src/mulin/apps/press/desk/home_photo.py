@@ -12,8 +12,8 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.press.actions.home_photo import remove_home_photo, set_home_photo
 from mulin.apps.press.actions.identity import VERB
 from mulin.apps.press.queries.identity import community, find_home_photo
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import street
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import find_subdistrict
 from mulin.core.workbench import Action, Link, Record, serve_record
 
 
@@ -34,10 +34,10 @@ class HomePhotoForm(forms.Form):
     )
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def edit_home_photo(request: Request, code: str) -> HttpResponse:
     """Show, replace or remove the photo of a community or of the sub-district."""
-    by, whole = request.viewer, street()
+    by, whole = request.viewer, find_subdistrict()
     place = community(code) or (whole if whole and whole.code == code else None)
     if place is None or not by.can(VERB, place.path):
         raise Http404

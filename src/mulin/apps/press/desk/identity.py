@@ -20,14 +20,14 @@ from mulin.apps.press.models import Identity
 from mulin.apps.press.paper.identity import page_of, types
 from mulin.apps.press.paper.kit import parcel
 from mulin.apps.press.queries.identity import board, chosen, community, contact, face_of, rooms, usual
-from mulin.core.exports import NOBODY, as_download
-from mulin.core.pages import Request, page
-from mulin.core.pdf_response import as_pdf, not_printed
+from mulin.core.exports import NOBODY, mark_as_download
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.pdf_response import build_pdf_unavailable_response, render_pdf_response
 from mulin.core.places.models import Place
-from mulin.core.places.queries import communities_for, street
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import find_subdistrict, list_permitted_communities
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
-from mulin.core.submit import WRONG, submit
+from mulin.core.submit import INVALID_FORM_STATUS, refusal_as_form_error
 from mulin.core.workbench import Cell, Column, Link, Listing, serve_list
 from mulin.engines import identity, typeset
 
@@ -41,14 +41,15 @@ def _mine(request: Request, code: str) -> Place:
     return place
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def faces(request: Request) -> HttpResponse:
     """List the logos of the viewer's communities, or redirect to the only one."""
-    mine, whole = list(communities_for(request.viewer, VERB)), street()
+    mine, whole = list(list_permitted_communities(request.viewer, VERB)), find_subdistrict()
     if len(mine) == 1:
         return redirect("press:face", mine[0].code)
     chosen_on = {
-        key: local_day(at) for key, at in Identity.objects.filter(place__in=mine).values_list("place_id", "chosen_at")
+        key: to_local_date(at)
+        for key, at in Identity.objects.filter(place__in=mine).values_list("place_id", "chosen_at")
     }
 
     def draw_logo(place: Place) -> Cell:
@@ -89,7 +90,7 @@ def faces(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def face(request: Request, code: str) -> HttpResponse:
     """Show, preview or save a community's logo choices; a preview stores nothing."""
     place = _mine(request, code)
@@ -101,9 +102,9 @@ def face(request: Request, code: str) -> HttpResponse:
         request.POST or (request.GET if trying else None), initial={**first, "based_on": row.version if row else 0}
     )
     if request.method == "POST" and not trying:
-        status = WRONG
+        status = INVALID_FORM_STATUS
         if form.is_valid():
-            with submit(form):
+            with refusal_as_form_error(form):
                 choose(place=place, by=request.viewer, now=timezone.now(), **form.cleaned_data)
                 messages.success(request, _("标识已启用。网页立即更换，此后的印刷品使用新标识。"))
                 return redirect("press:face", code)
@@ -116,7 +117,7 @@ def face(request: Request, code: str) -> HttpResponse:
     return render(request, "press/face_seen.html" if part else "press/face.html", context, status=status)
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def guide(request: Request, code: str) -> HttpResponse:
     """Serve the one-sheet style guide, as SVG or PDF, of the chosen logo or the one being previewed."""
     place, now = _mine(request, code), timezone.now()
@@ -128,9 +129,9 @@ def guide(request: Request, code: str) -> HttpResponse:
     try:
         drawn = identity.guide(shown, types(), _contact(request, place), board(place), rooms=rooms(place, now))
     except typeset.NoFont as reason:
-        return not_printed(reason)
+        return build_pdf_unavailable_response(reason)
     if "pdf" in request.GET:
-        return as_pdf("drawn", page_of(drawn), file=f"face-{place.code}", discloses=NOBODY)
+        return render_pdf_response("drawn", page_of(drawn), file=f"face-{place.code}", discloses=NOBODY)
     return HttpResponse(drawn.svg(), content_type="image/svg+xml")
 
 
@@ -138,13 +139,13 @@ def _contact(request: Request, place: Place) -> identity.Contact:
     return contact(place, request.build_absolute_uri("/"))
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def kit(request: Request, code: str) -> HttpResponse:
     """Serve the ZIP of a community's logo files for the print shop."""
     place = _mine(request, code)
     try:
         data = parcel(place, request.build_absolute_uri("/"), timezone.now())
     except (typeset.NoFont, Refusal) as reason:
-        return not_printed(reason)
+        return build_pdf_unavailable_response(reason)
     response = HttpResponse(data, content_type="application/zip")
-    return as_download(response, f"face-{place.code}.zip", discloses=NOBODY)
+    return mark_as_download(response, f"face-{place.code}.zip", discloses=NOBODY)

@@ -28,15 +28,16 @@ from mulin.core import gate
 from mulin.core.access import naming
 from mulin.core.exports import NOBODY
 from mulin.core.jobs.models import Job, State
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.list_filters import build_community_filter
-from mulin.core.places.queries import places_for
+from mulin.core.places.queries import list_permitted_places
 from mulin.core.records import way_back
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
-from mulin.core.submit import rebase
+from mulin.core.submit import update_form_version
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Cell,
     ChoiceFilter,
     Column,
@@ -44,9 +45,8 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
-    Subject,
     TimelineItem,
     serve_action,
     serve_list,
@@ -68,7 +68,7 @@ def _site(request: Request) -> str:
 
 def _issue(request: Request, uuid: UUID) -> Issue:
     rows = Issue.objects.select_related("place", "permit").defer("sheet")
-    return gate.get(rows, request.viewer, "desk", uuid=uuid)
+    return gate.get_visible_or_404(rows, request.viewer, "desk", uuid=uuid)
 
 
 def _name_issue(row: Issue) -> str:
@@ -80,13 +80,13 @@ def _build_state(row: Issue) -> Cell:
     return Cell(label, style=style)
 
 
-@page(verb=PUBLISH)
+@declare_page_access(verb=PUBLISH)
 def issues(request: Request) -> HttpResponse:
     """List the newspaper issues the viewer edits, unprinted ones first."""
     listing = Listing(
         title=gettext_lazy("社区报"),
         rows=queries.at_desk(request.viewer).order_by(F("printed_at").desc(nulls_first=True), "-pk"),
-        views=[ListView(_("全部")), ListView(_("待审版"), "?state=proof"), ListView(_("已出版"), "?state=printed")],
+        views=[ListTab(_("全部")), ListTab(_("待审版"), "?state=proof"), ListTab(_("已出版"), "?state=printed")],
         filters=[
             ChoiceFilter("state", _("状态"), [(code, label) for code, (label, _style) in STATES.items()]),
             build_community_filter(request.viewer, PUBLISH),
@@ -113,7 +113,7 @@ def issues(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@page(verb=PUBLISH, post=True)
+@declare_page_access(verb=PUBLISH, post=True)
 def begin(request: Request) -> HttpResponse:
     """Show the form for the next newspaper issue, then create the issue and queue its layout."""
     viewer, now = request.viewer, timezone.now()
@@ -130,17 +130,17 @@ def begin(request: Request) -> HttpResponse:
     action = Action(
         _("新建一期"),
         lay_out,
-        partial(BeginForm, places=places_for(viewer, PUBLISH), initial={"day": local_day(now), **usual}),
+        partial(BeginForm, places=list_permitted_places(viewer, PUBLISH), initial={"day": to_local_date(now), **usual}),
         button=_("自动排版"),
         success="",
         note=_("上一期以来的稿件自动排成版面，出版以前不公开。"),
     )
-    return serve_action(request, Subject(title=_("社区报"), url=reverse("press:issues_desk")), action)
+    return serve_action(request, ActionSubject(title=_("社区报"), url=reverse("press:issues_desk")), action)
 
 
 def _list_history(row: Issue) -> list[TimelineItem]:
     corrections = list(row.corrections.order_by("-pk"))
-    who = naming.names([row.begun_by, *(one.by for one in corrections)])
+    who = naming.get_public_actor_names([row.begun_by, *(one.by for one in corrections)])
     items = [TimelineItem(one.at, _("更正"), who.get(one.by, ""), one.text, icon="pencil-line") for one in corrections]
     steps = (
         (row.sample_on, _("送交样本"), "send"),
@@ -159,7 +159,7 @@ def _build_context(issue: Issue) -> dict[str, Any]:
     return {
         "issue": issue,
         "state": _build_state(issue),
-        "back_until": way_back.until(issue.printed_at, timezone.now()),
+        "back_until": way_back.find_undo_deadline(issue.printed_at, timezone.now()),
         "standing": [slot for slot in slots if slot.stands],
         "waiting": [slot for slot in slots if not slot.stands and not slot.gone],
         "pictures": list(issue.pictures.order_by("number").values_list("number", flat=True)),
@@ -253,7 +253,7 @@ def _build_actions(request: Request, row: Issue) -> dict[str, Action]:
     }
 
 
-@page(verb=PUBLISH, post=True)
+@declare_page_access(verb=PUBLISH, post=True)
 def issue(request: Request, uuid: UUID) -> HttpResponse:
     """Show an issue's pages and pieces to staff, and answer the page's polling during layout."""
     row = _issue(request, uuid)
@@ -274,7 +274,7 @@ def issue(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, _build_record(row), offered, next_step=next_step, links=links)
 
 
-@page(verb=PUBLISH)
+@declare_page_access(verb=PUBLISH)
 def picture(request: Request, uuid: UUID, number: int) -> HttpResponse:
     """Serve one page of an issue to staff as a JPEG."""
     found = _issue(request, uuid).pictures.filter(number=number).first()
@@ -283,7 +283,7 @@ def picture(request: Request, uuid: UUID, number: int) -> HttpResponse:
     return HttpResponse(bytes(found.picture), content_type="image/jpeg")
 
 
-@page(verb=PUBLISH, post=True)
+@declare_page_access(verb=PUBLISH, post=True)
 def act(request: Request, uuid: UUID, what: str) -> HttpResponse:
     """Serve one action of an issue's staff page at its own URL."""
     row = _issue(request, uuid)
@@ -292,7 +292,7 @@ def act(request: Request, uuid: UUID, what: str) -> HttpResponse:
     return serve_action(request, _build_record(row), action)
 
 
-@page(verb=PUBLISH, post=True)
+@declare_page_access(verb=PUBLISH, post=True)
 def slot(request: Request, uuid: UUID, slot: UUID) -> HttpResponse:
     """Show or save the settings of one newspaper piece: rewrite, weight, fixed page or omission."""
     viewer, now, row = request.viewer, timezone.now(), _issue(request, uuid)
@@ -319,7 +319,7 @@ def slot(request: Request, uuid: UUID, slot: UUID) -> HttpResponse:
                     photos.name_people(issue=row, key=piece.key, people=people, shown=shown, by=viewer, now=now)
         except Refusal:
             piece.refresh_from_db()
-            rebase(form, piece.version, "version")
+            update_form_version(form, piece.version, "version")
             raise
 
     action = Action(

@@ -23,22 +23,22 @@ from mulin.apps.press.views.methods import method_of
 from mulin.core import gate
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.list_filters import build_community_filter
-from mulin.core.places.queries import places_for
-from mulin.core.submit import press
+from mulin.core.places.queries import list_permitted_places
+from mulin.core.submit import refusal_as_message
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Cell,
     ChoiceFilter,
     Column,
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
     SearchFilter,
-    Subject,
     serve_action,
     serve_list,
     serve_record,
@@ -64,7 +64,7 @@ def _build_state(row: Method) -> Cell:
     return Cell(label, style=style)
 
 
-@page(verb=WRITE, post=True)
+@declare_page_access(verb=WRITE, post=True)
 def method_list(request: Request) -> HttpResponse:
     """List the working methods written or copied at the viewer's places, and offer the import."""
     viewer = request.viewer
@@ -78,7 +78,7 @@ def method_list(request: Request) -> HttpResponse:
     importing = Action(
         _("导入工作法"),
         bring,
-        partial(FileForm, places=places_for(viewer, PUBLISH)),
+        partial(FileForm, places=list_permitted_places(viewer, PUBLISH)),
         icon="upload",
         success=_("已导入。"),
         note=_("导入以后公开，并注明来自哪里。"),
@@ -86,7 +86,7 @@ def method_list(request: Request) -> HttpResponse:
     listing = Listing(
         title=gettext_lazy("工作法"),
         rows=queries.own(viewer),
-        views=[ListView(_("全部")), *(ListView(label, f"?state={code}") for code, (label, _style) in STATES.items())],
+        views=[ListTab(_("全部")), *(ListTab(label, f"?state={code}") for code, (label, _style) in STATES.items())],
         filters=[
             SearchFilter(_("内容或编号"), ["content", "thread__number"], storable=True),
             ChoiceFilter("state", _("状态"), [(code, label) for code, (label, _style) in STATES.items()]),
@@ -111,7 +111,7 @@ def method_list(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@page(verb=WRITE, post=True)
+@declare_page_access(verb=WRITE, post=True)
 def new(request: Request) -> HttpResponse:
     """Show the form for a new working method and save it as a draft."""
 
@@ -125,11 +125,11 @@ def new(request: Request) -> HttpResponse:
     action = Action(
         _("新建工作法"),
         write,
-        partial(NewCardForm, places=places_for(request.viewer, WRITE)),
+        partial(NewCardForm, places=list_permitted_places(request.viewer, WRITE)),
         button=_("保存草稿"),
         note=_("草稿不公开。请写到别人照着就能做。"),
     )
-    return serve_action(request, Subject(title=_("工作法"), url=reverse("press:methods_desk")), action)
+    return serve_action(request, ActionSubject(title=_("工作法"), url=reverse("press:methods_desk")), action)
 
 
 def _build_record(row: Method) -> Record:
@@ -156,7 +156,7 @@ def _build_record(row: Method) -> Record:
 
 def _build_actions(viewer: Viewer, row: Method) -> dict[str, Action]:
     how: dict[str, Any] = {"number": row.thread.number, "by": viewer, "now": timezone.now()}
-    publishes, shown = gate.may(viewer, PUBLISH, row), row.state == rules.SHOWN
+    publishes, shown = gate.has_permission(viewer, PUBLISH, row), row.state == rules.SHOWN
 
     def edit(form: CardForm) -> None:
         actions.change(card=form.card(), based_on=form.cleaned_data["based_on"] or 0, **how)
@@ -191,7 +191,7 @@ def _build_actions(viewer: Viewer, row: Method) -> dict[str, Action]:
     return offered
 
 
-@page(verb=WRITE, post=True)
+@declare_page_access(verb=WRITE, post=True)
 def method(request: Request, number: str) -> HttpResponse:
     """Show the staff page of a working method."""
     row = method_of(request, number, "desk")
@@ -207,22 +207,22 @@ def method(request: Request, number: str) -> HttpResponse:
     return serve_record(request, _build_record(row), offered, next_step=next_step, links=links)
 
 
-@page(verb=WRITE, get=False, post=True)
+@declare_page_access(verb=WRITE, get=False, post=True)
 def copy(request: Request, number: str) -> HttpResponse:
     """Copy another place's working method to one of the viewer's places."""
     viewer = request.viewer
-    form = PlaceForm(request.POST, places=places_for(viewer, WRITE))
+    form = PlaceForm(request.POST, places=list_permitted_places(viewer, WRITE))
     if not form.is_valid():
         messages.error(request, _("请选学到哪里。"))
         return redirect("press:method", number)
-    with press(request):
+    with refusal_as_message(request):
         row = actions.copy(number=number, place=form.cleaned_data["place"], by=viewer, now=timezone.now())
         messages.success(request, _("学过来了。改成适合这里的，写上为什么改，再给大家看。"))
         return redirect("press:method_desk", row.thread.number)
     return redirect("press:method", number)
 
 
-@page(verb=PUBLISH, post=True)
+@declare_page_access(verb=PUBLISH, post=True)
 def act(request: Request, number: str, what: str) -> HttpResponse:
     """Serve one action of a working method's staff page at its own URL."""
     row = method_of(request, number, "desk")

@@ -18,17 +18,17 @@ from mulin.apps.press.models import Permit
 from mulin.apps.press.rules.permits import PROVISIONS
 from mulin.core import gate
 from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import places_for
-from mulin.core.records.days import local_day
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import list_permitted_places
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Cell,
     Column,
     Export,
     Link,
     Listing,
-    Subject,
     build_due_cell,
     serve_action,
     serve_list,
@@ -39,18 +39,18 @@ def _link_issues() -> Link:
     return Link(_("社区报"), reverse("press:issues_desk"))
 
 
-@page(verb=PUBLISH, post=True)
+@declare_page_access(verb=PUBLISH, post=True)
 def permits(request: Request) -> HttpResponse:
     """List the printing permits in use, with the legal provisions they rest on."""
     viewer, now = request.viewer, timezone.now()
     enter = Action(
         _("登记许可"),
         lambda form: actions.enter(permit=form.permit(), by=viewer, now=now, key=form.cleaned_data["key"]),
-        partial(PermitForm, places=places_for(viewer, PUBLISH)),
+        partial(PermitForm, places=list_permitted_places(viewer, PUBLISH)),
         note=_("许可的内容印在报纸上。登记错了，停用以后重新登记。"),
         icon="plus",
     )
-    rows = gate.visible(Permit.objects.filter(retired_at=None).select_related("place"), viewer, "desk")
+    rows = gate.filter_visible(Permit.objects.filter(retired_at=None).select_related("place"), viewer, "desk")
     listing = Listing(
         title=gettext_lazy("出版许可"),
         parent=_link_issues(),
@@ -60,7 +60,9 @@ def permits(request: Request) -> HttpResponse:
             Column(gettext_lazy("准印证号或出版物号"), "number"),
             Column(gettext_lazy("主办单位"), "place__title"),
             Column(gettext_lazy("生效日期"), "starts_on", sort="starts_on"),
-            Column(gettext_lazy("有效期至"), lambda row: build_due_cell(row.ends_on, local_day(now)), sort="ends_on"),
+            Column(
+                gettext_lazy("有效期至"), lambda row: build_due_cell(row.ends_on, to_local_date(now)), sort="ends_on"
+            ),
             Column(
                 _("操作"),
                 lambda row: Cell(_("停用"), reverse("press:retire_permit", args=[row.uuid]), style="link"),
@@ -76,10 +78,10 @@ def permits(request: Request) -> HttpResponse:
     return serve_list(request, listing, "press/permits.html", {"provisions": PROVISIONS})
 
 
-@page(verb=PUBLISH, post=True)
+@declare_page_access(verb=PUBLISH, post=True)
 def retire(request: Request, uuid: UUID) -> HttpResponse:
     """Ask for confirmation, then retire a printing permit."""
-    row = gate.get(Permit.objects.all(), request.viewer, "desk", uuid=uuid)
+    row = gate.get_visible_or_404(Permit.objects.all(), request.viewer, "desk", uuid=uuid)
     action = Action(
         _("停用许可"),
         lambda _form: actions.retire(uuid=uuid, by=request.viewer, now=timezone.now()),
@@ -87,6 +89,6 @@ def retire(request: Request, uuid: UUID) -> HttpResponse:
     )
     return serve_action(
         request,
-        Subject(title=_("出版许可"), number=row.number, url=reverse("press:permits"), parent=_link_issues()),
+        ActionSubject(title=_("出版许可"), number=row.number, url=reverse("press:permits"), parent=_link_issues()),
         action,
     )

@@ -19,19 +19,19 @@ from mulin.apps.press.desk.articles import build_record
 from mulin.apps.press.desk.editor import find_article
 from mulin.apps.press.forms.articles import CutForm, PhotoForm
 from mulin.apps.press.models import Article, Photo
-from mulin.core.access.person_lookup import meant
+from mulin.core.access.person_lookup import get_person_by_typed_text
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
 from mulin.core.workbench import Action, serve_action
 
 
 def people_shown(typed: str, viewer: Viewer) -> list[Person]:
     """Resolve a typed list of names, each with its door where needed, to people."""
-    return [meant(name, viewer) for name in re.split(r"[、，,；;\n]+", typed) if name.strip()]
+    return [get_person_by_typed_text(name, viewer) for name in re.split(r"[、，,；;\n]+", typed) if name.strip()]
 
 
-@page(verb=WRITE, post=True)
+@declare_page_access(verb=WRITE, post=True)
 def add(request: Request, number: str) -> HttpResponse:
     """Show the upload form for an article's photo and attach the photo."""
     row, viewer = find_article(request, number), request.viewer
@@ -56,7 +56,7 @@ def _one(row: Article, photo: int) -> Photo:
     return found
 
 
-@page(verb=WRITE, post=True)
+@declare_page_access(verb=WRITE, post=True)
 def cut(request: Request, number: str, photo: int) -> HttpResponse:
     """Edit a photo's description and crop focus; a click on the photo sets the focus."""
     row = find_article(request, number)
@@ -87,7 +87,7 @@ def cut(request: Request, number: str, photo: int) -> HttpResponse:
     )
 
 
-@page(verb=WRITE, post=True)
+@declare_page_access(verb=WRITE, post=True)
 def drop(request: Request, number: str, photo: int) -> HttpResponse:
     """Ask for confirmation, then remove a photo from an article, even a published one."""
     row = find_article(request, number)

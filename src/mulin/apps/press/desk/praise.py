@@ -12,12 +12,12 @@ from mulin.apps.press.actions.writing import WRITE, Wording
 from mulin.apps.press.forms.articles import PraiseForm
 from mulin.apps.press.queries import reading
 from mulin.apps.press.rules import notation
-from mulin.core.access.person_lookup import named
-from mulin.core.pages import Request, page
-from mulin.core.workbench import Action, Subject, serve_action
+from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.workbench import Action, ActionSubject, serve_action
 
 
-@page(verb=WRITE, post=True)
+@declare_page_access(verb=WRITE, post=True)
 def propose(request: Request, number: str) -> HttpResponse:
     """Show the form that drafts a praise article from a voice; consent is recorded on the article."""
     viewer = request.viewer
@@ -28,12 +28,17 @@ def propose(request: Request, number: str) -> HttpResponse:
         blocks = notation.read(data["text"], reading.known(voice.place_path))
         said = Wording(data["title"], blocks, section=data["section"], byline=viewer.name[:60])
         row = praising.propose(
-            voice=number, person=named(form, "who", viewer), said=said, by=viewer, now=timezone.now(), key=data["key"]
+            voice=number,
+            person=resolve_person_field(form, "who", viewer),
+            said=said,
+            by=viewer,
+            now=timezone.now(),
+            key=data["key"],
         )
         return reverse("press:write", args=[row.thread.number])
 
     note = _("先写好，再念给被表扬的人听，本人同意了才登。不打分，也不排名。")
     action = Action(_("写成好人好事"), begin, PraiseForm, note=note, button=_("保存草稿"), success=_("草稿已保存。"))
     return serve_action(
-        request, Subject(title=voice.number, url=reverse("voice:voice_desk", args=[voice.number])), action
+        request, ActionSubject(title=voice.number, url=reverse("voice:voice_desk", args=[voice.number])), action
     )

@@ -25,27 +25,27 @@ from mulin.core import gate
 from mulin.core.access import naming
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
-from mulin.core.pdf_response import as_pdf, not_printed
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.pdf_response import build_pdf_unavailable_response, render_pdf_response
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.models import Need
-from mulin.core.places.queries import communities_for, community_title
-from mulin.core.places.walking import on, ways_known
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import get_community_title, list_permitted_communities
+from mulin.core.places.walking import build_in_force_filter, has_walking_network
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Cell,
     ChoiceFilter,
     Column,
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
     SearchFilter,
-    Subject,
     TimelineItem,
     serve_action,
     serve_list,
@@ -76,10 +76,10 @@ def _build_state(row: Sign) -> Cell:
     return Cell(label, style=style)
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def sign_list(request: Request) -> HttpResponse:
     """List the street signs, marking the outdated ones with the reasons."""
-    viewer, mine = request.viewer, gate.visible(Sign.objects.all(), request.viewer, "desk")
+    viewer, mine = request.viewer, gate.filter_visible(Sign.objects.all(), request.viewer, "desk")
     wrongs = {one.sign.pk: one.reasons for one in wrong_ones(mine, timezone.now())}
     views = {
         "wrong": mine.filter(pk__in=wrongs),
@@ -101,10 +101,10 @@ def sign_list(request: Request) -> HttpResponse:
         title=gettext_lazy("指路牌和导览图"),
         rows=rows.order_by("place_path", "state", "pk"),
         views=[
-            ListView(_("全部")),
-            ListView(_("需更换"), "?view=wrong", len(wrongs)),
-            ListView(_("待安装"), "?view=planned"),
-            ListView(_("已拆除"), "?view=gone"),
+            ListTab(_("全部")),
+            ListTab(_("需更换"), "?view=wrong", len(wrongs)),
+            ListTab(_("待安装"), "?view=planned"),
+            ListTab(_("已拆除"), "?view=gone"),
         ],
         filters=[
             SearchFilter(_("位置"), ["name"], storable=True),
@@ -113,7 +113,7 @@ def sign_list(request: Request) -> HttpResponse:
         ],
         columns=[
             Column(_("位置"), name, sort="name"),
-            Column(_("社区"), lambda row: community_title(row.place_path), sort="place_path"),
+            Column(_("社区"), lambda row: get_community_title(row.place_path), sort="place_path"),
             Column(_("类别"), lambda row: row.get_kind_display(), sort="kind"),
             Column(_("状态"), _build_state),
             Column(_("安装日期"), "installed_on", sort="installed_on"),
@@ -124,11 +124,14 @@ def sign_list(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def new(request: Request) -> HttpResponse:
     """Show the form for a new street sign's position; its arrows are computed."""
     viewer, now = request.viewer, timezone.now()
-    needs = [(need.code, need.title) for need in Need.objects.filter(on(local_day(now))).order_by("order")]
+    needs = [
+        (need.code, need.title)
+        for need in Need.objects.filter(build_in_force_filter(to_local_date(now))).order_by("order")
+    ]
     first = {"kind": "post", "needs": [code for code, _name in needs if code in USUAL], "heading": 0}
 
     def plan(form: SignForm) -> str:
@@ -140,22 +143,22 @@ def new(request: Request) -> HttpResponse:
     action = Action(
         _("新增标牌"),
         plan,
-        partial(SignForm, communities=communities_for(viewer, VERB), needs=needs, initial=first),
+        partial(SignForm, communities=list_permitted_communities(viewer, VERB), needs=needs, initial=first),
         button=_("生成标牌"),
         note=_("箭头、分钟和有无台阶按老人的步速自动算出。路或设施变了，列表里会提示更换。"),
-        intro="" if ways_known() else "press/sign_without_map.html",
+        intro="" if has_walking_network() else "press/sign_without_map.html",
     )
-    return serve_action(request, Subject(title=_("指路牌和导览图"), url=reverse("press:signs")), action)
+    return serve_action(request, ActionSubject(title=_("指路牌和导览图"), url=reverse("press:signs")), action)
 
 
 def _row(request: Request, uuid: UUID) -> Sign:
     viewer = request.viewer
-    return gate.get(Sign.objects.select_related("place"), viewer, "desk", uuid=uuid)
+    return gate.get_visible_or_404(Sign.objects.select_related("place"), viewer, "desk", uuid=uuid)
 
 
 def _list_history(row: Sign) -> list[TimelineItem]:
     entries = list(Entry.objects.filter(verb__in=STEPS, payload__contains=str(row.uuid)).order_by("-seq"))
-    who = naming.names(entry.actor for entry in entries)
+    who = naming.get_public_actor_names(entry.actor for entry in entries)
     return [TimelineItem(entry.at, STEPS[entry.verb], who.get(entry.actor, "")) for entry in entries]
 
 
@@ -169,9 +172,9 @@ def _build_record(row: Sign) -> Record:
         facts="press/sign_facts.html",
         context=lambda: {
             "sign": row,
-            "mapped": ways_known,
+            "mapped": has_walking_network,
             "state": _build_state(row),
-            "community": community_title(row.place_path),
+            "community": get_community_title(row.place_path),
             "reasons": [
                 reason for one in wrong_ones(Sign.objects.filter(pk=row.pk), timezone.now()) for reason in one.reasons
             ],
@@ -201,33 +204,35 @@ def _build_actions(viewer: Viewer, row: Sign) -> dict[str, Action]:
     }
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def sign(request: Request, uuid: UUID) -> HttpResponse:
     """Show a street sign as it would be made today, and what is outdated on the installed one."""
     row = _row(request, uuid)
     links = [Link(_("下载印刷文件"), f"{reverse('press:sign_picture', args=[uuid])}?pdf=1", "printer")]
     next_step: str | Link = "up" if row.state == SignState.PLANNED else links[0]
-    if not ways_known():  # the map was taken back
+    if not has_walking_network():  # the map was taken back
         links, next_step = [], ""
     return serve_record(
         request, _build_record(row), _build_actions(request.viewer, row), next_step=next_step, links=links
     )
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def sign_picture(request: Request, uuid: UUID) -> HttpResponse:
     """Serve a sign's panel as SVG, or with `?pdf` as a PDF with bleed and crop marks."""
     row = _row(request, uuid)
     try:
         panel = drawn(row, timezone.now())
     except (typeset.NoFont, Refusal) as reason:
-        return not_printed(reason)
+        return build_pdf_unavailable_response(reason)
     if "pdf" in request.GET:
-        return as_pdf("drawn", page_of(panel, cut=True), file=f"sign-{row.kind}-{row.pk}", discloses=NOBODY)
+        return render_pdf_response(
+            "drawn", page_of(panel, cut=True), file=f"sign-{row.kind}-{row.pk}", discloses=NOBODY
+        )
     return HttpResponse(panel.svg(), content_type="image/svg+xml")
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def sign_do(request: Request, uuid: UUID, what: str) -> HttpResponse:
     """Serve one action of a street sign's staff page at its own URL."""
     row = _row(request, uuid)

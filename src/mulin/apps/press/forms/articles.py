@@ -13,11 +13,11 @@ from mulin.apps.press.actions.writing import LONGEST, Wording
 from mulin.apps.press.models import Article, Kind, Photo
 from mulin.apps.press.rules.blocks import Block, Picture
 from mulin.apps.press.rules.notation import Known, read, write
-from mulin.core.fields import DayField, MomentField, TokenField, validating
+from mulin.core.fields import DayField, MomentField, TokenField, refusal_as_validation_error
 from mulin.core.people.models import Person
-from mulin.core.places.choosing import WithPlaces
+from mulin.core.places.choosing import PlaceChoicesMixin
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 FREE = [(code, label) for code, label in Kind.choices if code != Kind.PRAISE]  # praise begins at a voice
 
@@ -59,7 +59,7 @@ class WordsForm(forms.Form):
     def clean_text(self) -> str:
         """Parse the text's markup into blocks."""
         text: str = self.cleaned_data["text"]
-        with validating():
+        with refusal_as_validation_error():
             self.blocks = read(text, self.names)
         return text
 
@@ -72,11 +72,11 @@ class WordsForm(forms.Form):
     def words(article: Article, names: Known) -> dict[str, Any]:
         """Return the form's initial data for an existing article."""
         same = {name: getattr(article, name) for name in ("kind", "title", "title_en", "deck", "byline", "section")}
-        last = local_day(article.expire_at - timedelta(minutes=1)) if article.expire_at else None
+        last = to_local_date(article.expire_at - timedelta(minutes=1)) if article.expire_at else None
         return {**same, "text": write(article.parts, names), "until": last, "based_on": article.version}
 
 
-class NewForm(WithPlaces, WordsForm):
+class NewForm(PlaceChoicesMixin, WordsForm):
     """The form for a new article, with the place it is published for."""
 
     place = forms.ModelChoiceField(

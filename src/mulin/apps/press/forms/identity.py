@@ -9,7 +9,7 @@ from django.urls import reverse
 from django.utils.html import format_html
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.language import title
+from mulin.core.language import choose_localized_name
 from mulin.engines import identity
 from mulin.engines.identity.colour import written
 
@@ -62,7 +62,7 @@ class FaceForm(forms.Form):
         self.fields["hue"].choices = chips  # type: ignore[attr-defined]
         sprite = reverse("press:motifs")
         motifs = [
-            (one.code, format_html(SIGN, sprite, one.code, title(one.name, one.name_en)))
+            (one.code, format_html(SIGN, sprite, one.code, choose_localized_name(one.name, one.name_en)))
             for one in identity.MOTIFS.values()
         ]
         self.fields["motif"].choices = motifs  # type: ignore[attr-defined]

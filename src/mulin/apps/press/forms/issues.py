@@ -13,7 +13,7 @@ from mulin.apps.press.models import Photo
 from mulin.apps.press.models.issues import Slot
 from mulin.apps.press.rules.composing import LEAD, PAGES, Edit
 from mulin.core.fields import DayField, TokenField
-from mulin.core.places.choosing import WithPlaces
+from mulin.core.places.choosing import PlaceChoicesMixin
 from mulin.core.places.models import Place
 
 
@@ -40,7 +40,7 @@ class ShapeForm(forms.Form):
         )
 
 
-class BeginForm(WithPlaces, ShapeForm):
+class BeginForm(PlaceChoicesMixin, ShapeForm):
     """The form for a new newspaper issue, with the place that publishes it."""
 
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(

@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.press.rules.method_file import LARGEST
 from mulin.apps.press.rules.methods import PARTS, STEP, STEPS, Card
 from mulin.core.fields import TokenField
-from mulin.core.places.choosing import WithPlaces
+from mulin.core.places.choosing import PlaceChoicesMixin
 from mulin.core.places.models import Place
 from mulin.core.records import figures
 
@@ -55,7 +55,7 @@ class CardForm(forms.Form):
 
     def __init__(self, *args: Any, copied: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        counted = [(one.key, one.title) for one in figures.every()]
+        counted = [(one.key, one.title) for one in figures.list_quotable_figures()]
         self.fields["figures"].choices = counted  # type: ignore[attr-defined]
         self.fields["why"].required = copied
         if not copied:
@@ -74,7 +74,7 @@ class CardForm(forms.Form):
         return Card(**parts, steps=steps, figures=tuple(said["figures"]))
 
 
-class NewCardForm(WithPlaces, CardForm):
+class NewCardForm(PlaceChoicesMixin, CardForm):
     """The form for a new working method, with the place it belongs to."""
 
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
@@ -89,7 +89,7 @@ class PublishedCardForm(CardForm):
     show = forms.BooleanField(label=_("保存后公开"), required=False)
 
 
-class PlaceForm(WithPlaces):
+class PlaceForm(PlaceChoicesMixin):
     """The form for the place a working method is copied to."""
 
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(

@@ -6,12 +6,12 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.press.models import Permit
-from mulin.core.fields import DayField, TokenField, WholeField
-from mulin.core.places.choosing import WithPlaces
+from mulin.core.fields import DayField, TokenField, WholeNumberField
+from mulin.core.places.choosing import PlaceChoicesMixin
 from mulin.core.places.models import Place
 
 
-class PermitForm(WithPlaces):
+class PermitForm(PlaceChoicesMixin):
     """The form for a printing permit, with everything the front page must state."""
 
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
@@ -24,7 +24,7 @@ class PermitForm(WithPlaces):
     ends_on = DayField(label=_("有效期至"))
     printer = forms.CharField(label=_("印刷单位和地址"), max_length=40)
     readers = forms.CharField(label=_("发送对象"), max_length=30, required=False, help_text=_("内部资料必须填"))
-    copies = WholeField(
+    copies = WholeNumberField(
         label=_("印数"), min_value=1, max_value=1_000_000, required=False, help_text=_("内部资料必须填")
     )
     record = forms.CharField(

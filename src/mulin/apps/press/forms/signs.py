@@ -9,10 +9,10 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.press.models import SignKind
 from mulin.core.fields import TokenField
-from mulin.core.places.geometry import e7
+from mulin.core.places.geometry import parse_degrees
 from mulin.core.places.models import Place
-from mulin.core.places.queries import point_of_door
-from mulin.core.submit import submit
+from mulin.core.places.queries import geocode_address
+from mulin.core.submit import refusal_as_form_error
 
 LOOKS = {
     0: _("朝北看"),
@@ -53,7 +53,7 @@ class SignForm(forms.Form):
         data: dict[str, Any] = super().clean() or {}
         home, at = data.get("community"), data.get("at", "")
         if home and at:
-            with submit(self, "at"):
+            with refusal_as_form_error(self, "at"):
                 data["point"] = _point(home, at)
         return data
 
@@ -61,5 +61,5 @@ class SignForm(forms.Form):
 def _point(home: Place, at: str) -> tuple[int, int]:
     parts = at.replace("，", ",").split(",")
     if len(parts) == 2:
-        return e7(parts[0], 180), e7(parts[1], 90)
-    return point_of_door(home.path, at)
+        return parse_degrees(parts[0], 180), parse_degrees(parts[1], 90)
+    return geocode_address(home.path, at)

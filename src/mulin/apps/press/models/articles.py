@@ -12,7 +12,7 @@ from django.utils.translation import pgettext_lazy
 from mulin import canon
 from mulin.apps.press.rules import course
 from mulin.apps.press.rules.blocks import Block, load
-from mulin.core.language import title
+from mulin.core.language import choose_localized_name
 
 
 class Kind(models.TextChoices):
@@ -73,7 +73,7 @@ class Article(models.Model):
     @property
     def heading(self) -> str:
         """Return the title in the visitor's language, if there is a translation."""
-        return title(self.title, self.title_en)
+        return choose_localized_name(self.title, self.title_en)
 
     @property
     def parts(self) -> tuple[Block, ...]:

@@ -10,7 +10,7 @@ from django.db import models
 
 from mulin.apps.press.rules import method_file
 from mulin.apps.press.rules import methods as rules
-from mulin.core.places.queries import street
+from mulin.core.places.queries import find_subdistrict
 
 
 class Method(models.Model):
@@ -64,5 +64,5 @@ class Method(models.Model):
     @property
     def address(self) -> str:
         """Return the owner's name for other installations, with the sub-district's name before it."""
-        whole = street()
+        whole = find_subdistrict()
         return self.home or (whole.name if whole and whole.pk != self.place_id else "") + self.place.name

@@ -11,8 +11,8 @@ from mulin.apps.press.paper.identity import types
 from mulin.apps.press.queries.identity import face_of
 from mulin.apps.press.queries.signs import Spot, today
 from mulin.apps.press.queries.surroundings import FREE, surroundings
-from mulin.core.places.walking import ground
-from mulin.core.records.days import local_day
+from mulin.core.places.walking import load_walking_map
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.engines import identity
 
@@ -24,11 +24,11 @@ def _note(day: str, credit: str = "") -> str:
 
 def drawn(sign: Sign, now: datetime) -> identity.Drawing:
     """Draw a street sign's panel with today's walking times."""
-    known = ground(now)
+    known = load_walking_map(now)
     if known is None:
         raise Refusal(_("还没有路网，算不出要走几分钟。"))
     face, arrows = face_of(sign.place), today(known, sign)
-    day = local_day(now)
+    day = to_local_date(now)
     said = f"{day.year}年{day.month}月{day.day}日"
     if sign.kind == SignKind.MAP:
         around = surroundings(known, Spot(sign.lon_e7, sign.lat_e7, sign.heading), arrows)

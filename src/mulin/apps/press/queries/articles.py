@@ -9,7 +9,7 @@ from django.db.models import Q, QuerySet
 
 from mulin.apps.press.models import Article
 from mulin.core import gate
-from mulin.core.gate import PASSER_BY
+from mulin.core.gate import ANONYMOUS
 
 
 def published(
@@ -39,7 +39,7 @@ def published(
         `article.photos` by its `number`; that has `file` (a `records.Attachment`), `alt`, `credit`, `focus_x`,
         `focus_y`. A `Count` names a figure of `core.records.figures`.
     """
-    rows = gate.visible(Article.objects.select_related("thread", "place"), PASSER_BY, "list")
+    rows = gate.filter_visible(Article.objects.select_related("thread", "place"), ANONYMOUS, "list")
     rows = rows.filter(Q(expire_at=None) | Q(expire_at__gt=now))
     if place:
         here = Q(place_path__below=place)

@@ -18,10 +18,10 @@ from mulin.apps.press.rules.blocks import Count, load
 from mulin.apps.press.rules.comparing import Line, compare
 from mulin.apps.press.rules.notation import Known
 from mulin.core import gate
-from mulin.core.access.naming import names
+from mulin.core.access.naming import get_public_actor_names
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Purpose
-from mulin.core.people.queries import may_come_for
+from mulin.core.people.queries import list_delegates
 
 OPEN = (State.REVIEW, State.DRAFT, State.SCHEDULED, State.PUBLISHED)
 HEADS = {"title": "标题", "deck": "副题", "byline": "谁写的", "section": "栏目", "title_en": "英文标题"}
@@ -29,21 +29,21 @@ HEADS = {"title": "标题", "deck": "副题", "byline": "谁写的", "section": 
 
 def piles(viewer: Viewer) -> dict[State, int]:
     """Count the viewer's articles in each active state."""
-    rows = gate.visible(Article.objects.order_by(), viewer, "desk")
+    rows = gate.filter_visible(Article.objects.order_by(), viewer, "desk")
     found = dict(rows.values_list("state").annotate(n=Many("pk")))
     return {state: found.get(state, 0) for state in OPEN}
 
 
 def of_state(viewer: Viewer, state: str) -> QuerySet[Article]:
     """Return the viewer's articles in one state, most recently changed first."""
-    rows = gate.visible(Article.objects.filter(state=state), viewer, "desk")
+    rows = gate.filter_visible(Article.objects.filter(state=state), viewer, "desk")
     return rows.select_related("thread", "place").order_by("-thread__changed_at", "-pk")
 
 
 def history(article: Article, viewer: Viewer) -> dict[str, Any]:
     """Return an article's revisions and reviews with their authors' names, newest first."""
     revisions, reviews = list(article.revisions.order_by("-number")), list(article.reviews.order_by("-pk"))
-    who = names({row.by for row in revisions} | {row.by for row in reviews})
+    who = get_public_actor_names({row.by for row in revisions} | {row.by for row in reviews})
     return {
         "revisions": [(row, who.get(row.by, "")) for row in revisions],
         "reviews": [(row, who.get(row.by, "")) for row in reviews],
@@ -56,7 +56,7 @@ def praised(article: Article, today: date) -> dict[str, Any]:
     if article.kind != Kind.PRAISE or article.state not in OPEN:
         return {}
     praise = Praise.objects.select_related("person").get(article=article)
-    asked = [] if praise.agreed_at else may_come_for(praise.person, Purpose.NEWS, on=today)
+    asked = [] if praise.agreed_at else list_delegates(praise.person, Purpose.NEWS, on=today)
     return {"praise": praise, "guardians": asked}
 
 

@@ -6,11 +6,11 @@ from datetime import datetime
 
 from mulin.apps.press.models import Identity
 from mulin.core.places.models import Facility, Kind, Place
-from mulin.core.places.opening_hours import said
-from mulin.core.places.opening_hours_parser import kept
-from mulin.core.places.queries import COMMUNITIES, duty_phone, street
-from mulin.core.places.walking import on
-from mulin.core.records.days import local_day
+from mulin.core.places.opening_hours import describe_opening_hours
+from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.queries import COMMUNITIES, choose_duty_phone, find_subdistrict
+from mulin.core.places.walking import build_in_force_filter
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
 from mulin.engines import identity
 
@@ -47,8 +47,8 @@ def face_of(place: Place) -> identity.Face:
 
 def contact(place: Place, link: str = "") -> identity.Contact:
     """Build a community's contact details for print: duty phone, sub-district and link."""
-    whole = street()
-    return identity.Contact(duty_phone(place, whole), whole.name if whole else "", link)
+    whole = find_subdistrict()
+    return identity.Contact(choose_duty_phone(place, whole), whole.name if whole else "", link)
 
 
 def board(place: Place) -> str:
@@ -58,9 +58,15 @@ def board(place: Place) -> str:
 
 def rooms(place: Place, now: datetime) -> list[identity.Room]:
     """Return the door plate data of a community's indoor facilities."""
-    rows = Facility.objects.filter(on(local_day(now)), place_path=place.path, need__in=INDOORS)
+    rows = Facility.objects.filter(build_in_force_filter(to_local_date(now)), place_path=place.path, need__in=INDOORS)
     found = sorted(rows, key=lambda row: (INDOORS.index(row.need), row.pk))[:DOORS]
     return [
-        identity.Room(row.name, row.name_en, row.need, said(kept(row.hours)) if row.hours else "", row.phone)
+        identity.Room(
+            row.name,
+            row.name_en,
+            row.need,
+            describe_opening_hours(parse_opening_hours(row.hours)) if row.hours else "",
+            row.phone,
+        )
         for row in found
     ]

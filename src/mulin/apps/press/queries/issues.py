@@ -15,42 +15,42 @@ from mulin.apps.press.models.issues import Correction, Issue, Slot
 from mulin.apps.press.rules import composing
 from mulin.apps.press.rules.composing import HEADS, Copy, Shot
 from mulin.core import gate, news, storage
-from mulin.core.gate import PASSER_BY, Viewer
-from mulin.core.groups.queries import committee_of, office_of_street
+from mulin.core.gate import ANONYMOUS, Viewer
+from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
 from mulin.core.meetings.models import Meeting
-from mulin.core.news import HELP, Piece, Span, day, moment, sentence
-from mulin.core.pdf_response import look_of
+from mulin.core.news import HELP, NewsPeriod, Story, ensure_full_stop, format_chinese_date, format_chinese_datetime
+from mulin.core.pdf_response import find_print_theme
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import community_path, duty_phone, street
-from mulin.core.records.days import ZONE, local_day
+from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path
+from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.records.models import Attachment, Day, Entry
 from mulin.engines.typeset.newspaper import Filler, Paper
 
 SOON = timedelta(days=45)
 
 
-def offered(issue: Issue, now: datetime) -> list[Piece]:
+def offered(issue: Issue, now: datetime) -> list[Story]:
     """Return all candidate pieces for an issue: news since the last issue, check code and corrections."""
     past = Entry.objects.filter(at__gt=now + timedelta(days=1)).exists()
-    told = news.gather(Span(issue.place_path, issue.since, now, past))
+    told = news.collect_stories(NewsPeriod(issue.place_path, issue.since, now, past))
     return [*composing.heard(told), *_heads(now), *_corrections(issue)]
 
 
 def _sealed(now: datetime) -> Day | None:
     """Return the latest sealed day of the register before today, or None."""
-    return Day.objects.filter(date__lt=local_day(now)).order_by("-date").first()
+    return Day.objects.filter(date__lt=to_local_date(now)).order_by("-date").first()
 
 
-def _heads(now: datetime) -> Iterable[Piece]:
+def _heads(now: datetime) -> Iterable[Story]:
     """Yield the piece with the register's check code, with which readers can prove nothing was rewritten."""
     sealed = _sealed(now)
     if sealed:
-        yield Piece(
+        yield Story(
             key=HEADS,
             section=HELP,
             title="这张纸，您留着有用",
             text=(
-                f"台账和爱心储蓄卡的账，每天收在一个校验码里。{day(sealed.date)}的是：{sealed.code}。",
+                f"台账和爱心储蓄卡的账，每天收在一个校验码里。{format_chinese_date(sealed.date)}的是：{sealed.code}。",
                 "往后谁要是改了旧账，这个码就对不上。扫码对一对，或者拿着它到窗口，请人当面对。",
             ),
             weight=5,
@@ -59,22 +59,22 @@ def _heads(now: datetime) -> Iterable[Piece]:
         )
 
 
-def _corrections(issue: Issue) -> Iterable[Piece]:
+def _corrections(issue: Issue) -> Iterable[Story]:
     """Yield the piece that prints the corrections made since the last issue."""
     rows = Correction.objects.filter(issue__place_path=issue.place_path, at__gt=issue.since).select_related("issue")
     lines = []
     for row in rows.order_by("pk"):
         title = next((piece.heading for piece in row.issue.pieces if piece.key == row.key), "")
-        lines.append(f"第{row.issue.number}期《{title}》：{sentence(row.text)}")
+        lines.append(f"第{row.issue.number}期《{title}》：{ensure_full_stop(row.text)}")
     if lines:
         text = ("上一回登的，有这些不对。对不起，改过来：", *lines)
-        yield Piece(key="corrections", section=HELP, title="更正", text=text, weight=6, must=True)
+        yield Story(key="corrections", section=HELP, title="更正", text=text, weight=6, must=True)
 
 
-def shots(pieces: Sequence[Piece]) -> dict[str, Shot]:
+def shots(pieces: Sequence[Story]) -> dict[str, Shot]:
     """Return the pieces' publicly visible photos, keyed by file UUID."""
     wanted = [piece.photo for piece in pieces if piece.photo]
-    rows = gate.visible(Attachment.objects.filter(uuid__in=wanted, content_type="image/jpeg"), PASSER_BY, "read")
+    rows = gate.filter_visible(Attachment.objects.filter(uuid__in=wanted, content_type="image/jpeg"), ANONYMOUS, "read")
     found = {str(row.uuid): Shot(str(row.uuid), row.caption, row.caption[:120]) for row in rows if row.caption}
     for photo in Photo.objects.filter(file__uuid__in=wanted).select_related("file"):
         focus = (photo.focus_x, photo.focus_y)
@@ -85,12 +85,12 @@ def shots(pieces: Sequence[Piece]) -> dict[str, Shot]:
     return found
 
 
-def composed(issue: Issue, slots: Iterable[Slot], pieces: Sequence[Piece]) -> list[Copy]:
+def composed(issue: Issue, slots: Iterable[Slot], pieces: Sequence[Story]) -> list[Copy]:
     """Return the pieces that go into an issue, with the editors' changes applied."""
     edits = {slot.key: slot.edit for slot in slots}
     pictures = shots(pieces)
     homes = dict(
-        Place.objects.filter(path__in={community_path(p.place_path) for p in pieces if p.place_path}).values_list(
+        Place.objects.filter(path__in={get_community_path(p.place_path) for p in pieces if p.place_path}).values_list(
             "path", "name"
         )
     )
@@ -98,7 +98,7 @@ def composed(issue: Issue, slots: Iterable[Slot], pieces: Sequence[Piece]) -> li
     for piece in pieces:
         edit = edits.get(piece.key)
         if edit and not edit.out:
-            home = homes.get(community_path(piece.place_path), "") if piece.place_path else ""
+            home = homes.get(get_community_path(piece.place_path), "") if piece.place_path else ""
             byline = "　".join(part for part in (home if home != issue.place.name else "", piece.number) if part)
             found.append(composing.composed(piece, edit, byline=byline, photo=pictures.get(piece.photo)))
     return composing.led(found)
@@ -107,20 +107,20 @@ def composed(issue: Issue, slots: Iterable[Slot], pieces: Sequence[Piece]) -> li
 def photos(pieces: Iterable[Copy]) -> dict[str, bytes]:
     """Return the bytes of the pieces' photos by file UUID, omitting files that are gone."""
     rows = Attachment.objects.filter(uuid__in=[piece.photo.file for piece in pieces if piece.photo])
-    return {str(row.uuid): data for row in rows if (data := storage.read(row.path)) is not None}
+    return {str(row.uuid): data for row in rows if (data := storage.read_file(row.path)) is not None}
 
 
 def with_photos(pieces: Sequence[Copy]) -> list[Copy]:
     """Return printed pieces without the photos that the public may no longer see."""
     wanted = [piece.photo.file for piece in pieces if piece.photo]
-    rows = gate.visible(Attachment.objects.filter(uuid__in=wanted), PASSER_BY, "read")
+    rows = gate.filter_visible(Attachment.objects.filter(uuid__in=wanted), ANONYMOUS, "read")
     there = {str(name) for name in rows.values_list("uuid", flat=True)}
     return [replace(one, photo=None) if one.photo and one.photo.file not in there else one for one in pieces]
 
 
 def permit_for(issue: Issue, now: datetime) -> Permit | None:
     """Return the newest permit valid both today and on the issue's date; None means a leaflet."""
-    first, last = sorted((issue.day, local_day(now)))
+    first, last = sorted((issue.day, to_local_date(now)))
     rows = Permit.objects.filter(place=issue.place, retired_at=None, starts_on__lte=first, ends_on__gte=last)
     return None if issue.leaflet else rows.order_by("pk").last()
 
@@ -133,16 +133,16 @@ def _imprint(issue: Issue, publisher: str) -> str:
         return f"主办单位：{publisher}　{permit.record}　印刷单位：{permit.printer}"
     return (
         f"编印单位：{publisher}　发送对象：{permit.readers}　印刷单位：{permit.printer}　"
-        f"印刷日期：{issue.day.year}年{day(issue.day)}　印数：{permit.copies}份"
+        f"印刷日期：{issue.day.year}年{format_chinese_date(issue.day)}　印数：{permit.copies}份"
     )
 
 
 def paper(issue: Issue, now: datetime) -> Paper:
     """Build an issue's masthead and footer for the typesetter."""
     own = issue.place.kind == Kind.STREET
-    publisher = office_of_street() if own else committee_of(issue.place_path)
+    publisher = get_subdistrict_office() if own else get_community_committee(issue.place_path)
     sealed = _sealed(now)
-    look = look_of(issue.place_path)
+    look = find_print_theme(issue.place_path)
     return Paper(
         colour=look.main if look else Paper.colour,
         mark=look.mark if look else "",
@@ -153,22 +153,22 @@ def paper(issue: Issue, now: datetime) -> Paper:
         publisher=publisher.name[:26],
         issue=issue.number,
         day=issue.day,
-        phone=duty_phone(issue.place, street()),
+        phone=choose_duty_phone(issue.place, find_subdistrict()),
         motto=issue.motto,
         link=issue.site + reverse("press:issue", args=[issue.place.code, issue.number]) if issue.site else "",
-        proof=f"{day(sealed.date)}校验码 {sealed.code}，公告栏和网页上的应当一样" if sealed else "",
+        proof=f"{format_chinese_date(sealed.date)}校验码 {sealed.code}，公告栏和网页上的应当一样" if sealed else "",
     )
 
 
 def fillers(issue: Issue, now: datetime) -> tuple[Filler, ...]:
     """Return short texts, true on the given day, that fill the space at the foot of columns."""
-    phone = duty_phone(issue.place, street())
+    phone = choose_duty_phone(issue.place, find_subdistrict())
     found = [Filler("有话想说？", f"打 {phone}，或者到窗口来。说的每一句都有回音。")]
     meetings = Meeting.objects.filter(
         place_path__below=issue.place_path, state=Meeting.State.NOTICED, starts_at__range=(now, now + SOON)
     )
     found += [
-        Filler("您也来", f"{moment(row.starts_at.astimezone(ZONE))}，{row.room}：{row.title}"[:60])
+        Filler("您也来", f"{format_chinese_datetime(row.starts_at.astimezone(ZONE))}，{row.room}：{row.title}"[:60])
         for row in meetings.order_by("starts_at", "pk")[:3]
         if row.starts_at
     ]
@@ -180,14 +180,16 @@ def fillers(issue: Issue, now: datetime) -> tuple[Filler, ...]:
 
 def printed(place: str = "") -> QuerySet[Issue]:
     """Return the public printed issues, newest first, with their large fields deferred."""
-    rows = gate.visible(Issue.objects.select_related("place").defer("content", "sheet", "remarks"), PASSER_BY, "read")
+    rows = gate.filter_visible(
+        Issue.objects.select_related("place").defer("content", "sheet", "remarks"), ANONYMOUS, "read"
+    )
     return (rows.filter(place_path=place) if place else rows).order_by("-printed_at", "-pk")
 
 
 def at_desk(viewer: Viewer) -> QuerySet[Issue]:
     """Return the issues of the places where the viewer publishes, newest first."""
     rows = Issue.objects.select_related("place").defer("content", "sheet", "remarks")
-    return gate.visible(rows, viewer, "desk").order_by("-day", "-pk")
+    return gate.filter_visible(rows, viewer, "desk").order_by("-day", "-pk")
 
 
 def put_right(issue: Issue) -> dict[str, list[str]]:

@@ -17,7 +17,7 @@ from mulin.apps.press.rules import methods as rules
 from mulin.apps.press.rules.method_file import MOST, Sent
 from mulin.apps.press.rules.methods import Beside
 from mulin.core import gate
-from mulin.core.gate import PASSER_BY, Viewer
+from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.records import figures
 
 A_YEAR, A_DAY = timedelta(days=365), timedelta(days=1)
@@ -30,9 +30,9 @@ def days(today: date) -> tuple[date, date]:
     return today - A_YEAR, today - A_DAY
 
 
-def shown(viewer: Viewer = PASSER_BY) -> QuerySet[Method]:
+def shown(viewer: Viewer = ANONYMOUS) -> QuerySet[Method]:
     """Return all published working methods, oldest first."""
-    return gate.visible(Method.objects.select_related(*WHOLE), viewer, "list").order_by("pk")
+    return gate.filter_visible(Method.objects.select_related(*WHOLE), viewer, "list").order_by("pk")
 
 
 def family(methods: Iterable[Method]) -> list[tuple[int, Method]]:
@@ -76,7 +76,7 @@ class Told:
     until: date
 
 
-def _counted(figure: figures.Figure, place: str, today: date) -> int | None:
+def _counted(figure: figures.QuotableFigure, place: str, today: date) -> int | None:
     """Compute a figure for a place over the last year, cached for an hour."""
     since, until = days(today)
     key = f"mulin.method.{figure.key}.{place}.{until}"
@@ -94,7 +94,7 @@ def told(method: Method, today: date, keys: Sequence[str] | None = None) -> list
         return [Told(one.key, one.name, one.value, date.fromisoformat(one.day)) for one in method.figures]
     found = []
     for key in method.card.figures if keys is None else keys:
-        figure = figures.named(key)
+        figure = figures.find_quotable_figure(key)
         if figure is not None:
             number = _counted(figure, method.place_path, today)
             found.append(Told(key, figure.title, "" if number is None else str(number), days(today)[1]))
@@ -151,5 +151,5 @@ def _sent(row: Method, above: Method | None, today: date) -> Sent:
 
 def own(viewer: Viewer) -> QuerySet[Method]:
     """Return the working methods of the places the viewer writes for, most recently changed first."""
-    rows = gate.visible(Method.objects.select_related(*WHOLE), viewer, "desk")
+    rows = gate.filter_visible(Method.objects.select_related(*WHOLE), viewer, "desk")
     return rows.order_by("-thread__changed_at")

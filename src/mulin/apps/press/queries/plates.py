@@ -20,7 +20,7 @@ def houses(place: Place) -> list[identity.House]:
         if (written := NUMBERED.fullmatch(row.name)) and row.parent:
             number, kind = written.groups()
             estate, estate_en = ("", place.name_en) if row.parent == place else (row.parent.name, row.parent.name_en)
-            plate = identity.House(number, kind, estate, estate_en, address.english(f"{number}{kind}"))
+            plate = identity.House(number, kind, estate, estate_en, address.translate_address_name(f"{number}{kind}"))
             found.append((estate, int(re.sub(r"\D", "", number)), plate))
     return [plate for *_order, plate in sorted(found)]
 

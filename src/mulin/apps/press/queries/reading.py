@@ -17,7 +17,7 @@ from mulin.apps.press.rules.blocks import NAMES, Block, Count, Picture
 from mulin.apps.press.rules.notation import Known
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
-from mulin.core.places.queries import COMMUNITIES, community_title
+from mulin.core.places.queries import COMMUNITIES, get_community_title
 from mulin.core.records import figures
 
 SECONDS, SECTIONS, BESIDE = 60, 12, 3
@@ -48,14 +48,14 @@ class Part:
 
 def count(block: Count) -> Counted:
     """Compute the figure that an article block refers to, cached for a minute."""
-    figure, (since, until) = figures.named(block.figure), block.days
+    figure, (since, until) = figures.find_quotable_figure(block.figure), block.days
     key = f"mulin.press.{block.figure}.{block.place}.{block.since}.{block.until}"
     number = cache.get_or_set(key, lambda: figure.ask(block.place, since, until), SECONDS) if figure else None
     return Counted(
         key=block.figure,
         title=str(figure.title) if figure else block.figure,
         number=number,
-        place=community_title(block.place),
+        place=get_community_title(block.place),
         path=block.place,
         since=since,
         until=until,
@@ -86,7 +86,7 @@ def known(here: str) -> Known:
         "name", "path"
     )  # type: ignore[assignment]
     with translation.override("zh-hans"):
-        named = {str(figure.title): figure.key for figure in figures.every()}
+        named = {str(figure.title): figure.key for figure in figures.list_quotable_figures()}
     return Known(named, dict(rows), here)
 
 

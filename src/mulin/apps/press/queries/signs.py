@@ -13,7 +13,7 @@ from django.db.models import QuerySet
 from mulin.apps.press.models import Sign, SignState
 from mulin.apps.press.rules.signs import FAR_MIN, MOST, Arrow, wrong
 from mulin.core.places.models import StepFree
-from mulin.core.places.walking import Ground, ground
+from mulin.core.places.walking import WalkingMap, load_walking_map
 from mulin.engines import identity, reach
 
 OLD, WHEELS = "old", "wheelchair"
@@ -35,7 +35,7 @@ class Wrong(NamedTuple):
     reasons: list[str]
 
 
-def _nearest(known: Ground, pace: str) -> tuple[reach.Reach, dict[str, list[int]]]:
+def _nearest(known: WalkingMap, pace: str) -> tuple[reach.Reach, dict[str, list[int]]]:
     """Compute the nearest facility of every need at one pace, cached for each map version."""
 
     def made() -> tuple[reach.Reach, dict[str, list[int]]]:
@@ -50,13 +50,13 @@ def _nearest(known: Ground, pace: str) -> tuple[reach.Reach, dict[str, list[int]
     return known.memoize(("sign", pace), made)
 
 
-def _turn(known: Ground, route: reach.Route, heading: int) -> int | None:
+def _turn(known: WalkingMap, route: reach.Route, heading: int) -> int | None:
     lon7, lat7 = (np.array(axis, np.int64) for axis in zip(*route.points, strict=True))
     towards = identity.bearing([(float(x), float(y)) for x, y in known.net.project(lon7, lat7).tolist()])
     return None if towards is None else identity.turn(towards, heading)
 
 
-def _free(known: Ground, door: reach.Snap, need: str, number: int, turn: int) -> str:
+def _free(known: WalkingMap, door: reach.Snap, need: str, number: int, turn: int) -> str:
     """Return "yes" if a wheelchair can follow the arrow to the facility, "no" if not, "" if unknown."""
     rolling, numbers = _nearest(known, WHEELS)
     route = reach.explain(rolling, door, need)
@@ -66,7 +66,7 @@ def _free(known: Ground, door: reach.Snap, need: str, number: int, turn: int) ->
     return "no" if known.facilities[number].step_free == StepFree.NO else ""
 
 
-def arrows(known: Ground, spot: Spot, needs: Sequence[str]) -> tuple[Arrow, ...]:
+def arrows(known: WalkingMap, spot: Spot, needs: Sequence[str]) -> tuple[Arrow, ...]:
     """Compute arrows to the nearest facility of each need within twenty minutes at an older person's pace."""
     door = reach.snap(known.net, [spot.lon_e7], [spot.lat_e7])
     walking, numbers = _nearest(known, OLD)
@@ -86,7 +86,7 @@ def arrows(known: Ground, spot: Spot, needs: Sequence[str]) -> tuple[Arrow, ...]
     return tuple(found[:MOST])
 
 
-def today(known: Ground, sign: Sign) -> tuple[Arrow, ...]:
+def today(known: WalkingMap, sign: Sign) -> tuple[Arrow, ...]:
     """Compute the arrows an existing sign would have if it were made today."""
     return arrows(known, Spot(sign.lon_e7, sign.lat_e7, sign.heading), sign.needs.split())
 
@@ -96,7 +96,7 @@ def wrong_ones(rows: QuerySet[Sign], now: datetime) -> list[Wrong]:
 
     Only signs made on an older map version are recomputed, each once per version.
     """
-    known = ground(now)
+    known = load_walking_map(now)
     if known is None:
         return []
     old = rows.filter(state=SignState.STANDING).exclude(network=known.version).order_by("place_path", "pk")

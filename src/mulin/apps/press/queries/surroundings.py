@@ -9,7 +9,7 @@ from numpy.typing import NDArray
 
 from mulin.apps.press.queries.signs import OLD, Spot
 from mulin.apps.press.rules.signs import Arrow
-from mulin.core.places.walking import Ground
+from mulin.core.places.walking import WalkingMap
 from mulin.engines import identity, reach
 from mulin.engines.identity.maps import Course, Metres
 
@@ -28,7 +28,7 @@ def _course(flags: int) -> Course:
     return "path" if flags & reach.Way.FOOTPATH else "way"
 
 
-def surroundings(known: Ground, spot: Spot, arrows: Sequence[Arrow]) -> identity.Surroundings:
+def surroundings(known: WalkingMap, spot: Spot, arrows: Sequence[Arrow]) -> identity.Surroundings:
     """Build a map board's paths, houses, destinations and five-minute walking area for older people."""
     net, raw = known.net, known.net.raw
     here: NDArray[np.float64] = net.project(np.array([spot.lon_e7]), np.array([spot.lat_e7]))[0]
@@ -58,7 +58,9 @@ def surroundings(known: Ground, spot: Spot, arrows: Sequence[Arrow]) -> identity
     )
 
 
-def _reached(known: Ground, spot: Spot, metres: Callable[[NDArray[np.float64]], list[Metres]]) -> list[list[Metres]]:
+def _reached(
+    known: WalkingMap, spot: Spot, metres: Callable[[NDArray[np.float64]], list[Metres]]
+) -> list[list[Metres]]:
     door = reach.snap(known.net, [spot.lon_e7], [spot.lat_e7])
     if door.edge[0] < 0:
         return []

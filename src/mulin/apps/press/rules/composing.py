@@ -51,7 +51,7 @@ class Copy:
     number: str = ""
     link: str = ""
     photo: Shot | None = None
-    table: news.Table | None = None
+    table: news.StoryTable | None = None
     page: int = 0
 
     @property
@@ -98,7 +98,7 @@ def caption(text: str, names: str) -> str:
     return text[: CAPTION - len(named)] + named if len(named) <= CAPTION else named[: CAPTION - 2] + "…）"
 
 
-def composed(piece: news.Piece, edit: Edit, *, byline: str = "", photo: Shot | None = None) -> Copy:
+def composed(piece: news.Story, edit: Edit, *, byline: str = "", photo: Shot | None = None) -> Copy:
     """Apply an editor's changes to an offered newspaper piece."""
     return Copy(
         key=piece.key,
@@ -116,14 +116,14 @@ def composed(piece: news.Piece, edit: Edit, *, byline: str = "", photo: Shot | N
     )
 
 
-def heard(pieces: Sequence[news.Piece]) -> list[news.Piece]:
+def heard(pieces: Sequence[news.Story]) -> list[news.Story]:
     """Raise the weight of each section's top two pieces, so that no section is crowded out.
 
-    >>> letters = [news.Piece(key=str(n), section="来信", title="谢谢", text=("好。",), weight=n) for n in (3, 5, 4)]
+    >>> letters = [news.Story(key=str(n), section="来信", title="谢谢", text=("好。",), weight=n) for n in (3, 5, 4)]
     >>> [piece.weight for piece in heard(letters)]
     [3, 7, 7]
     """
-    sections: dict[str, list[news.Piece]] = {}
+    sections: dict[str, list[news.Story]] = {}
     for piece in sorted(pieces, key=lambda piece: -piece.weight):
         sections.setdefault(piece.section, []).append(piece)
     first = {piece.key for rows in sections.values() for piece in rows[:2]}
@@ -135,15 +135,15 @@ def _wanted(edit: Edit) -> bool:
     return bool(edit.must or edit.page or edit.weight or edit.text)
 
 
-def told_once(pieces: Sequence[news.Piece], edits: Mapping[str, Edit]) -> tuple[list[news.Piece], dict[str, str]]:
+def told_once(pieces: Sequence[news.Story], edits: Mapping[str, Edit]) -> tuple[list[news.Story], dict[str, str]]:
     """Drop pieces that repeat a matter or meeting; also return the title that covers each dropped one.
 
     An article that quotes the number goes first, unless it is less than half as long: then it only mentions it. Of
     the rest the one goes first that tells more matters, then the heavier. What stays is as heavy as what it stands
     for. Articles, and what an editor wants, are never held back.
 
-    >>> lamp = news.Piece(key="matter:7", section="", title="灯", text=("修好了。",), number="GH-7", weight=8)
-    >>> story = news.Piece(key="article:9", section="", title="灯亮了", text=("见 GH-7。",), number="GH-9")
+    >>> lamp = news.Story(key="matter:7", section="", title="灯", text=("修好了。",), number="GH-7", weight=8)
+    >>> story = news.Story(key="article:9", section="", title="灯亮了", text=("见 GH-7。",), number="GH-9")
     >>> kept, again = told_once([lamp, story], {})
     >>> [(piece.key, piece.weight) for piece in kept], again
     ([('article:9', 8)], {'matter:7': '灯亮了'})
@@ -154,7 +154,7 @@ def told_once(pieces: Sequence[news.Piece], edits: Mapping[str, Edit]) -> tuple[
     articles = [piece for piece in there if piece.key.startswith("article:")]
     stories = [piece for piece in there if piece.key.startswith(("matter:", "meeting:"))]
     stories.sort(key=lambda piece: (not _wanted(edit[piece.key]), -max(len(piece.about), 1), -piece.weight))
-    tellers: dict[str, news.Piece] = {}
+    tellers: dict[str, news.Story] = {}
     again, weights = {}, {piece.key: piece.weight for piece in pieces}
     for piece in stories:
         long_enough = [one for one in articles if 2 * len(words[one.key]) >= len(words[piece.key])]
@@ -230,7 +230,7 @@ def load(text: str) -> list[Copy]:
     found = []
     for said in json.loads(text or "[]"):
         plain = {name: _frozen(value) for name, value in said.items() if not isinstance(value, dict)}
-        for name, kind in (("photo", Shot), ("table", news.Table)):
+        for name, kind in (("photo", Shot), ("table", news.StoryTable)):
             if isinstance(said[name], dict):
                 plain[name] = kind(**{field: _frozen(value) for field, value in said[name].items()})
         found.append(Copy(**plain))

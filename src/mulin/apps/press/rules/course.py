@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 DRAFT, REVIEW, SCHEDULED, PUBLISHED, WITHDRAWN, DROPPED = (
     "draft",
@@ -38,7 +38,7 @@ def step(state: str, verb: str) -> str:
     """
     if verb in BESIDE:
         return state
-    need(state in STEPS[verb], _("这篇文章现在不能这样做，可能同事刚处理过。请看最新状态。"))
+    require(state in STEPS[verb], _("这篇文章现在不能这样做，可能同事刚处理过。请看最新状态。"))
     return STEPS[verb][state]
 
 

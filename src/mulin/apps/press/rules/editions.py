@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from datetime import date
 
 from mulin.apps.press.rules.composing import HEADS, Copy
-from mulin.core.news import sentence
+from mulin.core.news import ensure_full_stop
 from mulin.engines import typeset
 from mulin.engines.typeset.large_print import Heading, LargePrint, Paragraph
 
@@ -89,8 +89,10 @@ def script(name: str, issue: int, day: date, pieces: Sequence[Copy]) -> str:
     """Format an issue for a loudspeaker or speech synthesis, with pauses and timings but no check codes."""
     parts = [f"各位邻居好。这里是{name}，第{counted(issue)}期，{spoken(f'{day.month}月{day.day}日')}。"]
     for order, piece in enumerate((one for one in pieces if one.key != HEADS), 1):
-        words = [spoken(sentence(text)) for _head, text in piece.blocks if not HASH.search(text)]
-        told = "\n".join([spoken(sentence(piece.heading.replace("？", "？ "))), *words, *map(spoken, rows(piece))])
+        words = [spoken(ensure_full_stop(text)) for _head, text in piece.blocks if not HASH.search(text)]
+        told = "\n".join(
+            [spoken(ensure_full_stop(piece.heading.replace("？", "？ "))), *words, *map(spoken, rows(piece))]
+        )
         seconds = max(10, 10 * round(6 * len(told) / PACE))
         parts.append(f"【{order}，约{seconds}秒】\n{told}\n（停一停）")
     parts.append(f"这一期念完了。想再听一遍，或者有话要说，请到社区窗口。{name}，下期再见。")

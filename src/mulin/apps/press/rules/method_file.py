@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.apps.press.rules.methods import FIGURES, Card, faults, read
-from mulin.core.refusals import Refusal, need
+from mulin.core.refusals import Refusal, require
 
 FORMAT, VERSION = "mulin.method", 1
 LARGEST, MOST, LONGEST = 512 * 1024, 20, 120  # bytes of a file, cards in it, characters of a name
@@ -75,23 +75,23 @@ def opened(data: bytes) -> list[Sent]:
 
 
 def _loaded(data: bytes) -> dict[str, Any]:
-    need(len(data) <= LARGEST, _("文件太大了，不像是一张工作法。"))
+    require(len(data) <= LARGEST, _("文件太大了，不像是一张工作法。"))
     try:
         whole = json.loads(data.decode("utf-8-sig"))
     except (ValueError, RecursionError) as error:
         raise Refusal(_("这不是工作法的文件。请选从“存成文件”得到的那一个。")) from error
-    need(
+    require(
         isinstance(whole, dict) and whole.get("format") == FORMAT and isinstance(whole.get("version"), int),
         _("这不是工作法的文件。请选从“存成文件”得到的那一个。"),
     )
-    need(whole["version"] <= VERSION, _("这个文件是更新的版本做的，请先升级这里的睦邻，再读它。"))
+    require(whole["version"] <= VERSION, _("这个文件是更新的版本做的，请先升级这里的睦邻，再读它。"))
     code = whole.pop("code", "")
     try:
         fits = canon.code(canon.dumps(whole)) == code
     except (canon.NotCanonical, RecursionError):
         fits = False
-    need(fits, _("这个文件在路上坏了，或者被人改过。请对方再发一次。"))
-    need(isinstance(whole.get("cards"), list) and 1 <= len(whole["cards"]) <= MOST, _("这个文件里没有工作法。"))
+    require(fits, _("这个文件在路上坏了，或者被人改过。请对方再发一次。"))
+    require(isinstance(whole.get("cards"), list) and 1 <= len(whole["cards"]) <= MOST, _("这个文件里没有工作法。"))
     return dict(whole)
 
 

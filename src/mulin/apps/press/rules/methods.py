@@ -12,7 +12,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 DRAFT, SHOWN, WITHDRAWN = "draft", "shown", "withdrawn"
 STATES: dict[str, str | Promise] = {
@@ -85,7 +85,7 @@ def faults(card: Card) -> Iterator[str]:
 
 def check(card: Card) -> None:
     found = list(faults(card))
-    need(not found, " ".join(found))
+    require(not found, " ".join(found))
 
 
 _AFTER = {
@@ -103,7 +103,7 @@ def step(state: str, verb: str) -> str:
     >>> step("", "method_written"), step("draft", "method_shown"), step("shown", "method_withdrawn")
     ('draft', 'shown', 'withdrawn')
     """
-    need(state in _AFTER[verb], gettext_lazy("这张工作法现在不能这样做，请刷新看看。"))
+    require(state in _AFTER[verb], gettext_lazy("这张工作法现在不能这样做，请刷新看看。"))
     return _AFTER[verb][state]
 
 

@@ -45,7 +45,7 @@ class Known:
 
 def _days(text: str) -> list[date]:
     try:
-        return [typed.day(written) for written in DAY.findall(text)]
+        return [typed.parse_typed_date(written) for written in DAY.findall(text)]
     except Refusal:
         return []
 

@@ -21,12 +21,12 @@ from mulin.apps.press.queries.articles import published
 from mulin.apps.press.rules.blocks import Picture, words
 from mulin.core import gate
 from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, page
-from mulin.core.pdf_response import as_pdf
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.pdf_response import render_pdf_response
 from mulin.core.places.models import Place
-from mulin.core.places.queries import asked_place, communities, community_title, find_duty_phone
-from mulin.core.records.days import local_day
-from mulin.core.records.queries import latest_day
+from mulin.core.places.queries import clean_public_place_path, get_community_title, get_duty_phone, list_communities
+from mulin.core.records.days import to_local_date
+from mulin.core.records.queries import find_latest_sealed_day
 from mulin.engines import typeset
 from mulin.engines.typeset.glyphs import name_of
 
@@ -39,9 +39,9 @@ RARE = 0x20000  # from here on many telephones have no picture of a character
 
 def _narrowed(request: Request) -> dict[str, Any]:
     """Return the place and kind of article that the query string asks for."""
-    place, kind = asked_place(request.GET.get("place", "")), request.GET.get("kind", "")
+    place, kind = clean_public_place_path(request.GET.get("place", "")), request.GET.get("kind", "")
     kind = kind if kind in Kind.values else ""
-    return {"place": place, "kind": kind, "where": community_title(place) if _known(place) else ""}
+    return {"place": place, "kind": kind, "where": get_community_title(place) if _known(place) else ""}
 
 
 def _known(place: str) -> bool:
@@ -66,7 +66,7 @@ def rare(said: Iterable[str]) -> list[tuple[str, str]]:
     ]
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def articles(request: Request) -> HttpResponse:
     """List a place's published articles, newest first, beside its current notices."""
     asked, now, section = _narrowed(request), timezone.now(), request.GET.get("section", "")[:12]
@@ -87,12 +87,12 @@ def articles(request: Request) -> HttpResponse:
         "section": section,
         "sections": sections,
         "pinned": pinned[:NOTICES],
-        "communities": communities(),
+        "communities": list_communities(),
     }
     return render(request, "press/articles.html", context)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def board(request: Request) -> HttpResponse:
     """Show the notice board (公告栏): today's valid notices in full, for reading and printing."""
     asked, now = _narrowed(request), timezone.now()
@@ -102,8 +102,8 @@ def board(request: Request) -> HttpResponse:
         **asked,
         "page": shown,
         "rows": [(row, [part for part in reading.plain(row) if part.kind != "figure"]) for row in shown],
-        "communities": communities(),
-        "day": latest_day(),
+        "communities": list_communities(),
+        "day": find_latest_sealed_day(),
         "now": now,
     }
     return render(request, "press/board.html", context)
@@ -111,10 +111,10 @@ def board(request: Request) -> HttpResponse:
 
 def _of(request: Request, number: str) -> Article:
     rows = Article.objects.select_related("thread", "place")
-    return gate.get(rows, request.viewer, "read", thread__number=number)
+    return gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def article(request: Request, number: str) -> HttpResponse:
     """Show a published article, or only the reason if it was withdrawn."""
     row, now = _of(request, number), timezone.now()
@@ -134,30 +134,30 @@ def article(request: Request, number: str) -> HttpResponse:
     return render(request, "press/article.html", context)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def wall(request: Request, number: str) -> HttpResponse:
     """Serve an article as a PDF to post on a wall, with the register's latest check code."""
     row = _of(request, number)
     if row.state == State.WITHDRAWN or row.publish_at is None:
         raise Http404
-    day = latest_day()
+    day = find_latest_sealed_day()
     said = [text for block in row.parts if not isinstance(block, Picture) for text in words([block])]
     piece = typeset.Notice(
         community=row.place.title,
         title=row.title,
         paragraphs=said or [row.title],
-        day=local_day(row.publish_at),
-        phone=find_duty_phone(row.place),
+        day=to_local_date(row.publish_at),
+        phone=get_duty_phone(row.place),
         link=request.build_absolute_uri(reverse("press:article", args=[number])),
         signed=row.byline,
         day_code=day.code if day else "",
         number=number,
         kind=str(row.get_kind_display()),
     )
-    return as_pdf("notice", piece, file=number, place_path=row.place_path, discloses=NOBODY)
+    return render_pdf_response("notice", piece, file=number, place_path=row.place_path, discloses=NOBODY)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def feed(request: Request) -> HttpResponse:
     """Serve the latest articles of the sub-district or one community as an Atom feed."""
     asked = _narrowed(request)
@@ -165,7 +165,7 @@ def feed(request: Request) -> HttpResponse:
     rows = list(published(asked["place"], timezone.now(), kinds=kinds, above=True)[:FED])
     site = request.build_absolute_uri
     made = Atom1Feed(
-        title=_("%(place)s的文章和公告") % {"place": asked["where"] or community_title(rows[0].place_path)}
+        title=_("%(place)s的文章和公告") % {"place": asked["where"] or get_community_title(rows[0].place_path)}
         if rows or asked["where"]
         else _("文章和公告"),
         link=site(reverse("press:articles")),

@@ -11,8 +11,8 @@ from django.utils.http import quote_etag
 
 from mulin.apps.press.paper.identity import types
 from mulin.apps.press.queries.identity import PLAIN, chosen, community, usual
-from mulin.core.pages import Request, page
-from mulin.core.pdf_response import not_printed
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.pdf_response import build_pdf_unavailable_response
 from mulin.engines import identity, typeset
 from mulin.engines.identity import lockups
 
@@ -44,13 +44,13 @@ def _face(code: str) -> identity.Face:
     return row.face if row else usual(place)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def theme(request: Request, code: str) -> HttpResponse:
     """Serve a community's colours as CSS, to be linked after the portal's own style sheets."""
     return _kept(request, identity.theme(_face(code)), CSS)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def picture(request: Request, code: str, name: str) -> HttpResponse:
     """Serve a variant of a community's logo as SVG, with or without its name."""
     if name not in DRAWN:
@@ -58,10 +58,10 @@ def picture(request: Request, code: str, name: str) -> HttpResponse:
     try:
         return _kept(request, DRAWN[name](_face(code)), SVG)
     except typeset.NoFont as reason:
-        return not_printed(reason)
+        return build_pdf_unavailable_response(reason)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def motifs(request: Request) -> HttpResponse:
     """Serve all logo motifs as one SVG sprite, each under its code, for the motif picker."""
     return _kept(request, lockups.sprite(PLAIN[0]), SVG)

@@ -18,8 +18,8 @@ from mulin.apps.press.queries import issues as queries
 from mulin.apps.press.rules import editions
 from mulin.apps.press.views.articles import rare
 from mulin.core import gate
-from mulin.core.exports import NOBODY, as_download
-from mulin.core.pages import Request, page
+from mulin.core.exports import NOBODY, mark_as_download
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.days import ZONE
 
 ROWS, LATEST, HOUR = 12, 8, 3600
@@ -27,17 +27,17 @@ ROWS, LATEST, HOUR = 12, 8, 3600
 
 def _issue(request: Request, code: str, number: int) -> Issue:
     rows = Issue.objects.select_related("place").defer("sheet").filter(place__code=code)
-    return gate.get(rows, request.viewer, "read", number=number)
+    return gate.get_visible_or_404(rows, request.viewer, "read", number=number)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def issues(request: Request) -> HttpResponse:
     """List the printed newspaper issues, newest first."""
     shown = Paginator(queries.printed(), ROWS).get_page(request.GET.get("page"))
     return render(request, "press/issues.html", {"page": shown})
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def issue(request: Request, code: str, number: int) -> HttpResponse:
     """Show the web edition of a newspaper issue, with the corrections made since printing."""
     row = _issue(request, code, number)
@@ -48,7 +48,7 @@ def issue(request: Request, code: str, number: int) -> HttpResponse:
     return render(request, "press/issue.html", {"issue": row, "pieces": pieces, "files": files, "rare": signs})
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def picture(request: Request, code: str, number: int, sheet: int) -> HttpResponse:
     """Serve one page of a printed issue as a JPEG."""
     found = _issue(request, code, number).pictures.filter(number=sheet).first()
@@ -59,7 +59,7 @@ def picture(request: Request, code: str, number: int, sheet: int) -> HttpRespons
     return response
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def text(request: Request, code: str, number: int, kind: str) -> HttpResponse:
     """Serve a newspaper issue as plain text, either as a read-aloud script or as a letter."""
     row = _issue(request, code, number)
@@ -71,7 +71,7 @@ def text(request: Request, code: str, number: int, kind: str) -> HttpResponse:
     return HttpResponse(told, content_type="text/plain; charset=utf-8")
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def mail(request: Request, code: str, number: int) -> HttpResponse:
     """Serve an issue as an .eml file that opens as a draft, for anybody with a mailing list to send on."""
     row = _issue(request, code, number)
@@ -82,10 +82,10 @@ def mail(request: Request, code: str, number: int) -> HttpResponse:
     draft.set_content(editions.mail(row.name, row.number, row.day, row.pieces, link=link))
     draft.add_alternative(render_to_string("press/letter.html", {"issue": row, "link": link}), subtype="html")
     response = HttpResponse(draft.as_bytes(), content_type="message/rfc822")
-    return as_download(response, f"{code}-{number}.eml", discloses=NOBODY)
+    return mark_as_download(response, f"{code}-{number}.eml", discloses=NOBODY)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def feed(request: Request) -> HttpResponse:
     """Serve the latest newspaper issues in full as an Atom feed."""
     home = request.build_absolute_uri(reverse("press:issues"))

@@ -24,10 +24,10 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked_or_404
+from mulin.core.records.days import to_local_date
+from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Chain
-from mulin.core.records.writing import REGISTER, writing
+from mulin.core.records.writing import REGISTER, write_to_register
 from mulin.core.refusals import Changed, Refusal
 
 KIND, WRITE = "brief", "brief.write"
@@ -52,8 +52,8 @@ def _checked(asking: Asking) -> Asking:
 
 
 def _take(number: str, by: Viewer, *states: str) -> Brief:
-    brief = locked_or_404(Brief, "thread", "place", thread__number=number)
-    gate.need(by, "write", brief)
+    brief = lock_row_or_404(Brief, "thread", "place", thread__number=number)
+    gate.require_permission(by, "write", brief)
     if brief.state not in states:
         raise Refusal(_("这份建议现在是“%(state)s”，不能这样做。") % {"state": brief.get_state_display()})
     return brief
@@ -64,8 +64,8 @@ def make(*, asking: Asking, place: Place, by: Viewer, now: datetime, key: str = 
     if not by.can(WRITE, place.path):
         raise Http404
     asking = _checked(asking)
-    with writing(by=by, now=now) as writer:
-        earlier = idempotency.claim(key, now=now)
+    with write_to_register(by=by, now=now) as writer:
+        earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
             return Brief.objects.select_related("thread", "place").get(thread__number=earlier)
         codes = place.path.strip("/").split("/")
@@ -74,7 +74,7 @@ def make(*, asking: Asking, place: Place, by: Viewer, now: datetime, key: str = 
             place_code=codes[1] if len(codes) > 1 else codes[0],
             place_path=place.path,
             state=Brief.State.DRAFT,
-            year=local_day(now).year,
+            year=to_local_date(now).year,
             title=asking.title,
         )
         brief = Brief.objects.create(
@@ -88,14 +88,14 @@ def make(*, asking: Asking, place: Place, by: Viewer, now: datetime, key: str = 
             made_at=now,
         )
         writer.add_entry(thread, "brief_made", {})
-        idempotency.settle(key, thread.number)
+        idempotency.store_form_token_result(key, thread.number)
     return brief
 
 
 def reword(*, number: str, asking: Asking, version: int, by: Viewer, now: datetime) -> Brief:
     """Change a draft brief's text; refuse if a colleague has saved it since `version`."""
     asking = _checked(asking)
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         brief = _take(number, by, Brief.State.DRAFT)
         if brief.version != version:
             raise Changed(_("同事刚修改过这份建议。请先看现在的内容，再保存一次。"))
@@ -109,7 +109,7 @@ def choose(*, number: str, matters: Iterable[str], by: Viewer) -> int:
     """Add matters to a draft brief by reference number; return its new number of matters."""
     with transaction.atomic():
         brief = _take(number, by, Brief.State.DRAFT)
-        known = gate.visible(Matter.objects.exclude(phase=Phase.MERGED), by, "read")
+        known = gate.filter_visible(Matter.objects.exclude(phase=Phase.MERGED), by, "read")
         # One more than the limit, so that an oversized selection is refused below instead of silently cut.
         brief.matters.add(*known.filter(thread__number__in=list(matters)[: rules.MOST_MATTERS + 1]))
         many = brief.matters.count()
@@ -126,7 +126,7 @@ def leave_out(*, number: str, matter: str, by: Viewer) -> None:
 
 def publish(*, number: str, by: Viewer, now: datetime) -> Brief:
     """Publish a brief, freezing its figures, the register's head hash and each matter's last entry."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         brief = _take(number, by, Brief.State.DRAFT)
         found = counted(brief, now=now)
         if not found.matters:
@@ -154,9 +154,9 @@ def answer(*, number: str, text: str, on: date, by: Viewer, now: datetime) -> Br
     text = text.strip()
     if not text or len(text) > rules.LONGEST_ANSWER:
         raise Refusal(_("请写下答复，最多 %(n)s 个字。") % {"n": rules.LONGEST_ANSWER})
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         brief = _take(number, by, Brief.State.PUBLISHED)
-        if brief.published_at is None or not local_day(brief.published_at) <= on <= local_day(now):
+        if brief.published_at is None or not to_local_date(brief.published_at) <= on <= to_local_date(now):
             raise Refusal(_("答复日期不能早于公布日期，也不能晚于今天。"))
         brief.answer, brief.answered_on, brief.state = text, on, Brief.State.ANSWERED
         brief.save(update_fields=["answer", "answered_on", "state"])

@@ -17,7 +17,7 @@ from mulin.apps.voice.models import Voice
 from mulin.core import jobs
 from mulin.core.jobs.kinds import Text
 from mulin.core.jobs.models import Job
-from mulin.core.jobs.work import Work
+from mulin.core.jobs.work import JobRun
 from mulin.core.places.models import Kind, Place
 from mulin.engines.text import Gazetteer, Message, topics
 from mulin.engines.text import Topic as Group
@@ -66,7 +66,7 @@ def grouped(now: datetime) -> tuple[list[Group], list[Voice], dict[str, str]]:
     return topics(said, now=now, gazetteer=gazetteer, fewest=FEWEST, most=MOST), voices, called
 
 
-def gather(work: Work) -> None:
+def gather(work: JobRun) -> None:
     """Cluster the last year's voices and replace all stored topics with the result."""
     now = work.now()
     with work.held():

@@ -20,10 +20,10 @@ from mulin.apps.reports.table import brief_table
 from mulin.apps.reports.views import facts
 from mulin.core import gate
 from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import places_for
-from mulin.core.records.days import local_day
-from mulin.core.submit import rebase
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import list_permitted_places
+from mulin.core.records.days import to_local_date
+from mulin.core.submit import update_form_version
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -33,7 +33,7 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
     SearchFilter,
     TimelineItem,
@@ -52,7 +52,9 @@ STATES = {
 
 def get_brief(request: Request, number: str) -> Brief:
     """Return a brief that the viewer may work on, or raise 404."""
-    return gate.get(Brief.objects.select_related("thread", "place"), request.viewer, "desk", thread__number=number)
+    return gate.get_visible_or_404(
+        Brief.objects.select_related("thread", "place"), request.viewer, "desk", thread__number=number
+    )
 
 
 def link_brief(one: Brief) -> Link:
@@ -60,7 +62,7 @@ def link_brief(one: Brief) -> Link:
     return Link(one.title, reverse("reports:brief_desk", args=[one.thread.number]))
 
 
-@page(verb=acts.WRITE, post=True)
+@declare_page_access(verb=acts.WRITE, post=True)
 def brief_list(request: Request) -> HttpResponse:
     """List the briefs that the viewer works on, or create a new one."""
     viewer = request.viewer
@@ -73,7 +75,7 @@ def brief_list(request: Request) -> HttpResponse:
     new = Action(
         _("新增建议"),
         begin,
-        partial(NewForm, places=places_for(viewer, acts.WRITE)),
+        partial(NewForm, places=list_permitted_places(viewer, acts.WRITE)),
         note=_("先存为草稿，居民看不到。下一步选择作为依据的事项。"),
         button=_("保存并选择事项"),
         icon="plus",
@@ -82,7 +84,7 @@ def brief_list(request: Request) -> HttpResponse:
     listing = Listing(
         title=TITLE,
         rows=rows.annotate(matter_count=Count("matters")),
-        views=[ListView(_("全部")), *(ListView(label, f"?state={code}") for code, (label, _style) in STATES.items())],
+        views=[ListTab(_("全部")), *(ListTab(label, f"?state={code}") for code, (label, _style) in STATES.items())],
         filters=[
             SearchFilter(_("标题、单位或编号"), ["title", "asked", "thread__number"], storable=True),
             ChoiceFilter("state", _("状态"), [(code, label) for code, (label, _style) in STATES.items()]),
@@ -94,7 +96,9 @@ def brief_list(request: Request) -> HttpResponse:
             Column(_("涉及范围"), "place__title", sort="place_path"),
             Column(_("依据事项"), "matter_count", sort="matter_count", numeric=True),
             Column(_("状态"), lambda row: Cell(STATES[row.state][0], style=STATES[row.state][1]), sort="state"),
-            Column(_("公布日期"), lambda row: row.published_at and local_day(row.published_at), sort="published_at"),
+            Column(
+                _("公布日期"), lambda row: row.published_at and to_local_date(row.published_at), sort="published_at"
+            ),
         ],
         actions={"new": new},
         primary="new",
@@ -133,7 +137,7 @@ def _build_actions(request: Request, one: Brief) -> dict[str, Action]:
     dropped = (request.POST.get("matter") or request.GET.get("matter", "")).replace("\x00", "")
 
     def reword(form: AskingForm) -> None:
-        rebase(form, one.version, "version")
+        update_form_version(form, one.version, "version")
         version = form.cleaned_data["version"] or 0
         acts.reword(number=number, asking=form.asking(), version=version, by=by, now=timezone.now())
 
@@ -178,7 +182,7 @@ def _build_actions(request: Request, one: Brief) -> dict[str, Action]:
     }
 
 
-@page(verb=acts.WRITE, post=True)
+@declare_page_access(verb=acts.WRITE, post=True)
 def brief(request: Request, number: str) -> HttpResponse:
     """Show a brief with its evidence, or serve one of its actions."""
     one = get_brief(request, number)
@@ -195,7 +199,7 @@ def brief(request: Request, number: str) -> HttpResponse:
     return serve_record(request, _build_record(one), actions, next_step=next_step, links=links)
 
 
-@page(verb=acts.WRITE, post=True)
+@declare_page_access(verb=acts.WRITE, post=True)
 def act(request: Request, number: str, what: str) -> HttpResponse:
     """Serve a brief's remove-matter and publish actions at their old URLs."""
     one = get_brief(request, number)

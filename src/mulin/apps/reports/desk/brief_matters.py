@@ -17,9 +17,9 @@ from mulin.apps.reports.overview_panels import STATE_NAMES
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.matters import Filters, in_state, matters
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.list_filters import build_place_filter
-from mulin.core.places.queries import homes
+from mulin.core.places.queries import list_cached_communities
 from mulin.core.workbench import (
     Action,
     BulkAction,
@@ -30,7 +30,7 @@ from mulin.core.workbench import (
     Link,
     Listing,
     SearchFilter,
-    match_any,
+    build_any_choice_filter,
     serve_list,
 )
 
@@ -41,7 +41,7 @@ STATES = {
 }
 
 
-@page(verb=acts.WRITE, post=True)
+@declare_page_access(verb=acts.WRITE, post=True)
 def choose(request: Request, number: str) -> HttpResponse:
     """List the public matters and add the selected ones to a draft brief."""
     viewer, one, now = request.viewer, get_brief(request, number), timezone.now()
@@ -71,9 +71,11 @@ def choose(request: Request, number: str) -> HttpResponse:
         rows=matters(viewer, Filters(), now=now),
         filters=[
             SearchFilter(_("标题或编号"), apply=search, storable=True),
-            ChoiceFilter("state", _("状态"), STATES.items(), apply=match_any(lambda state: in_state(state, now))),
+            ChoiceFilter(
+                "state", _("状态"), STATES.items(), apply=build_any_choice_filter(lambda state: in_state(state, now))
+            ),
             ChoiceFilter("category", _("类别"), [(code, row.title) for code, row in categories.known().items()]),
-            build_place_filter(homes()),
+            build_place_filter(list_cached_communities()),
             DateFilter(_("受理日期"), "opened_at__date"),
         ],
         columns=[Column(pgettext_lazy("kind", "事项"), link_matter), *ROW_KINDS[Matter].columns[1:]],

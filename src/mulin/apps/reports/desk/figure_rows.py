@@ -21,12 +21,12 @@ from mulin.apps.voice.queries import categories
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.list_filters import build_place_filter
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import asked_place, communities_for
-from mulin.core.records.days import local_day
-from mulin.core.workbench import ChoiceFilter, DateFilter, Export, Link, Listing, ListView, serve_list
+from mulin.core.places.queries import clean_public_place_path, list_permitted_communities
+from mulin.core.records.days import to_local_date
+from mulin.core.workbench import ChoiceFilter, DateFilter, Export, Link, Listing, ListTab, serve_list
 from mulin.core.workbench.filters import Filter
 
 # The lists that stand as tabs beside each other, with the name of the day by which they are counted.
@@ -59,7 +59,7 @@ def _build_filters(request: Request, figure: Figure) -> list[Filter]:
     # The same on every tab, so that a chosen unit stays a valid choice.
     units = Group.objects.filter(Q(Exists(held)) | Q(Exists(owned))).order_by("name")
     return [
-        build_place_filter(communities_for(request.viewer, COMMUNITY), figure.path),
+        build_place_filter(list_permitted_communities(request.viewer, COMMUNITY), figure.path),
         ChoiceFilter("category", _("类别"), [(c, row.title) for c, row in categories.known().items()], figure.category),
         ChoiceFilter("unit", _("承办单位"), [(unit.uuid, unit.title) for unit in units], f"{figure.unit}__uuid"),
     ]
@@ -77,21 +77,21 @@ def _build_pin_filters(request: Request, rows: QuerySet[Any]) -> list[Filter]:
     ]
 
 
-@page(verb=COMMUNITY)
+@declare_page_access(verb=COMMUNITY)
 def list_figure_rows(request: Request, what: str) -> HttpResponse:
     """List the commitments, rounds or pinned matters that a figure counts."""
     viewer = request.viewer
     day, names = next(((day, names) for day, names in TABS if what in names), ("", {}))
     if not names:
         raise Http404
-    figure = build_figures(local_day(timezone.now()))[what]
+    figure = build_figures(to_local_date(timezone.now()))[what]
     kind = ROW_KINDS[figure.rows.model]
     rows = figure.rows.filter(viewer.build_scope_filter(COMMUNITY, figure.path))
     query = request.GET.copy()
     # The tabs keep the filters but start again from the first page.
     query.pop("page", None)
     tabs = [
-        ListView(label, f"{reverse('reports:figure_rows', args=[name])}?{query.urlencode()}")
+        ListTab(label, f"{reverse('reports:figure_rows', args=[name])}?{query.urlencode()}")
         for name, label in names.items()
     ]
     listing = Listing(
@@ -110,11 +110,11 @@ def list_figure_rows(request: Request, what: str) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@page(verb=OFFICE)
+@declare_page_access(verb=OFFICE)
 def office_list(request: Request) -> HttpResponse:
     """Redirect the office's old list URL to the staff list of matters."""
     query = request.GET.copy()
     query["state"] = state if (state := request.GET.get("state", "")) in STATE_NAMES else "late"
-    if asked_place(request.GET.get("place", "")).count("/") < 2:
+    if clean_public_place_path(request.GET.get("place", "")).count("/") < 2:
         query.pop("place", None)
     return redirect(f"{reverse('voice:desk')}?{query.urlencode()}")

@@ -31,17 +31,17 @@ from mulin.apps.voice.rules.month import Month, read
 from mulin.apps.voice.rules.rates import Which
 from mulin.apps.voice.views.rates import month_name
 from mulin.core import gate
-from mulin.core.bars import bars
-from mulin.core.csv_export import as_csv
-from mulin.core.exports import NOBODY, as_download
-from mulin.core.pages import Request, page
+from mulin.core.bars import render_bar_list
+from mulin.core.csv_export import build_csv
+from mulin.core.exports import NOBODY, mark_as_download
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import COMMUNITIES, community_path, prefixes
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import COMMUNITIES, get_community_path, list_path_prefixes
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Changed
-from mulin.core.submit import rebase
-from mulin.core.workbench import Action, Export, Link, Listing, Subject, serve_action, serve_list
-from mulin.core.workbench.action_pages import requested_action
+from mulin.core.submit import update_form_version
+from mulin.core.workbench import Action, ActionSubject, Export, Link, Listing, serve_action, serve_list
+from mulin.core.workbench.action_pages import get_requested_action
 
 
 def asked(request: Request, text: str) -> tuple[Month, Place, list[Place]]:
@@ -75,10 +75,10 @@ def _compared(lines: list[Line], month: Month) -> SafeString:
     return table_rows(summary.month_heads(), rows)
 
 
-@page(verb=COMMUNITY)
+@declare_page_access(verb=COMMUNITY)
 def latest(request: Request) -> HttpResponse:
     """Redirect to the current month's report."""
-    address = reverse("reports:month", args=[f"{local_day(timezone.now()):%Y-%m}"])
+    address = reverse("reports:month", args=[f"{to_local_date(timezone.now()):%Y-%m}"])
     return redirect(f"{address}?{urlencode({'place': place})}" if (place := request.GET.get("place")) else address)
 
 
@@ -90,7 +90,7 @@ def link_report(month: Month, place: Place) -> Link:
 
 def _serve_note(request: Request, month: Month, place: Place) -> HttpResponse:
     section = request.POST.get("section") or request.GET.get("section", "")
-    if section not in list_sections(request.viewer) or requested_action(request) not in {"", "note"}:
+    if section not in list_sections(request.viewer) or get_requested_action(request) not in {"", "note"}:
         raise Http404
     note = MonthNote.objects.filter(month=month.number, place_path=month.place, section=section).first()
     initial = {"section": section, "version": note.version if note else 0, "text": note.text if note else ""}
@@ -103,11 +103,11 @@ def _serve_note(request: Request, month: Month, place: Place) -> HttpResponse:
             write_note(month=month, section=section, text=text, version=version, within=place.path, by=by, now=now)
         except Changed:
             # A colleague saved meanwhile. Give the form the current version, so that saving again succeeds.
-            rebase(form, initial["version"], "version")
+            update_form_version(form, initial["version"], "version")
             raise
         return f"{link.href}#{section}"
 
-    subject = Subject(
+    subject = ActionSubject(
         title=link.label,
         url=link.href,
         number=str(TITLES[section]),
@@ -124,12 +124,12 @@ def _serve_note(request: Request, month: Month, place: Place) -> HttpResponse:
     return serve_action(request, subject, action, "note")
 
 
-@page(verb=COMMUNITY, post=True)
+@declare_page_access(verb=COMMUNITY, post=True)
 def month(request: Request, text: str) -> HttpResponse:
     """Show the monthly report, or the form for the comment on one section."""
     one, place, places = asked(request, text)
     viewer = request.viewer
-    if request.method == "POST" or requested_action(request):
+    if request.method == "POST" or get_requested_action(request):
         return _serve_note(request, one, place)
     found = report(one, places, viewer, now=timezone.now())
     homes = {home.path: home.title for home in (*places, place)}
@@ -139,17 +139,20 @@ def month(request: Request, text: str) -> HttpResponse:
         "report": found,
         "place": place,
         "communities": [home for home in places if viewer.can(COMMUNITY, home.path)],
-        "sees_street": viewer.can(COMMUNITY, prefixes(place.path)[0]),
+        "sees_street": viewer.can(COMMUNITY, list_path_prefixes(place.path)[0]),
         "ten": summary.ten_lines(found, place.title),
         "pictures": [
-            (picture.title, bars((bar.label, bar.n, bar.line.build_rows_url(bar.month)) for bar in picture.bars))
+            (
+                picture.title,
+                render_bar_list((bar.label, bar.n, bar.line.build_rows_url(bar.month)) for bar in picture.bars),
+            )
             for picture in summary.pictures(found)
         ],
         "sections": [(part, _compared(part.lines, one)) for part in found.sections],
         "heads": summary.month_heads(),
         "shares": [(*row, *named) for row, named in zip(summary.rate_rows(found), found.three.named(), strict=True)],
         "late": [(row, summary.steering(row)) for row in found.late],
-        "decided": [(item, homes.get(community_path(item.meeting.place_path), "")) for item in found.decided],
+        "decided": [(item, homes.get(get_community_path(item.meeting.place_path), "")) for item in found.decided],
         "table": compared_rows(found.heads, found.across, one),
         "before": Month(one.before),
         "after": Month(one.following) if one.end <= timezone.now() else None,
@@ -158,7 +161,7 @@ def month(request: Request, text: str) -> HttpResponse:
     return render(request, "reports/month.html", context)
 
 
-@page(verb=COMMUNITY)
+@declare_page_access(verb=COMMUNITY)
 def rows(request: Request, text: str, what: str) -> HttpResponse:
     """List the rows counted by one figure of the monthly report."""
     one, place, _places = asked(request, text)
@@ -167,7 +170,7 @@ def rows(request: Request, text: str, what: str) -> HttpResponse:
     key, now = request.GET.get("key", "")[:40].replace("\x00", ""), timezone.now()
     found = figures.rows(what, one, key, now=now)
     if found.model is Voice:  # a petition is hidden from whoever stands aside from it
-        found = gate.visible(found, request.viewer, "list")
+        found = gate.filter_visible(found, request.viewer, "list")
     kind = ROW_KINDS[found.model]
     by = figures.KINDS[what].by
     listing = Listing(
@@ -183,10 +186,10 @@ def rows(request: Request, text: str, what: str) -> HttpResponse:
 
 def _file(body: bytes, kind: str, name: str) -> HttpResponse:
     response = HttpResponse(body, content_type=kind)
-    return as_download(response, name, discloses=NOBODY)
+    return mark_as_download(response, name, discloses=NOBODY)
 
 
-@page(verb=COMMUNITY)
+@declare_page_access(verb=COMMUNITY)
 def document(request: Request, text: str) -> HttpResponse:
     """Return the monthly report as an editable Word document."""
     found, place = _report(request, text)
@@ -194,7 +197,7 @@ def document(request: Request, text: str) -> HttpResponse:
     return _file(month_docx.as_docx(found, where=place.title, site=site), month_docx.KIND, f"month-{text}.docx")
 
 
-@page(verb=COMMUNITY)
+@declare_page_access(verb=COMMUNITY)
 def table(request: Request, text: str, form: str) -> HttpResponse:
     """Return the monthly report's figures as CSV or JSON, each with its place and breakdown key."""
     found, place = _report(request, text)
@@ -206,7 +209,7 @@ def table(request: Request, text: str, form: str) -> HttpResponse:
     ]  # fmt: skip
     if form == "csv":
         lines = [tuple(facts[0]), *(tuple("" if one is None else one for one in row.values()) for row in facts)]
-        return _file(as_csv(lines), "text/csv; charset=utf-8", f"month-{text}.csv")
+        return _file(build_csv(lines), "text/csv; charset=utf-8", f"month-{text}.csv")
     whole = {"month": text, "place": place.path, "made_at": moment(found.made_at), "figures": facts}
     body = json.dumps(whole | {"rates": _rates(found)}, ensure_ascii=False, indent=1)
     return _file(body.encode(), "application/json; charset=utf-8", f"month-{text}.json")

@@ -27,15 +27,15 @@ from mulin.apps.voice.queries.facts import moment
 from mulin.apps.voice.queries.matter_filters import match_state
 from mulin.apps.voice.views.rates import span_of
 from mulin.core import gate
-from mulin.core.csv_export import as_csv
-from mulin.core.exports import NOBODY, as_download
+from mulin.core.csv_export import build_csv
+from mulin.core.exports import NOBODY, mark_as_download
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
-from mulin.core.places.grids import GridMap, label_grids, list_grids
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.grids import GridMap, build_grid_choices, list_grids
 from mulin.core.places.models import Place
-from mulin.core.places.queries import communities_for
-from mulin.core.records.days import local_day
-from mulin.core.saving import saved
+from mulin.core.places.queries import list_permitted_communities
+from mulin.core.records.days import to_local_date
+from mulin.core.saving import build_spreadsheet_response
 
 SPANS = {1: gettext_lazy("本月"), 3: gettext_lazy("近 3 个月"), 12: gettext_lazy("近 12 个月")}
 PAGE_SPAN, FILE_SPAN = 12, 3
@@ -50,7 +50,7 @@ def _read_span(request: Request, default: int) -> int:
 def _select_topics(viewer: Viewer, place: str = "") -> list[Topic]:
     if not viewer.can_somewhere(STEER):
         return []
-    rows = gate.visible(with_public_title(Topic.objects.order_by("rank")), viewer, "list")
+    rows = gate.filter_visible(with_public_title(Topic.objects.order_by("rank")), viewer, "list")
     return list((rows.filter(place_path__below=place) if place else rows)[:TOPICS])
 
 
@@ -74,7 +74,7 @@ def _count_by_grid(viewer: Viewer, path: str, now: datetime) -> list[tuple[str, 
     counts = Counter(map(GridMap().get_filter_value, running.values_list("place_path", flat=True)))
     return [
         (name, counts[uuid], reverse("voice:desk", query={"state": "running", "grid": uuid}))
-        for uuid, name in label_grids(grids)
+        for uuid, name in build_grid_choices(grids)
     ]
 
 
@@ -89,7 +89,7 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
     def table() -> Iterator[list[object]]:
         return build_export(found, head, [*_list_groups(found, places, home), (TOTAL, total)])
 
-    if file := saved(request, title, table, discloses=NOBODY):
+    if file := build_spreadsheet_response(request, title, table, discloses=NOBODY):
         return file
     panels, topics = Panels(found, path, now), _select_topics(viewer, path)
     drawn = build_map(found.buildings, topics, communities=places, home=home)
@@ -146,16 +146,16 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
     return render(request, "reports/overview.html", context)
 
 
-@page(verb=OFFICE)
+@declare_page_access(verb=OFFICE)
 def office(request: Request) -> HttpResponse:
     """Show the overview of the whole sub-district."""
-    return _serve_overview(request, list(communities_for(request.viewer, OFFICE)), None)
+    return _serve_overview(request, list(list_permitted_communities(request.viewer, OFFICE)), None)
 
 
-@page(verb=COMMUNITY)
+@declare_page_access(verb=COMMUNITY)
 def community(request: Request) -> HttpResponse:
     """Show the overview of the community named by `?place=`, or of the viewer's first community."""
-    places, wanted = list(communities_for(request.viewer, COMMUNITY)), request.GET.get("place", "")
+    places, wanted = list(list_permitted_communities(request.viewer, COMMUNITY)), request.GET.get("place", "")
     home = next((place for place in places if wanted in {"", place.path}), None)
     if home is None:
         raise Http404
@@ -164,7 +164,7 @@ def community(request: Request) -> HttpResponse:
 
 def _list_file_figures(viewer: Viewer, found: Overview, now: datetime) -> Iterator[tuple[str, str, str, str, int]]:
     """Yield (section, name, place, key, count) for every figure in the office's export."""
-    paths = [place.path for place in communities_for(viewer, OFFICE)]
+    paths = [place.path for place in list_permitted_communities(viewer, OFFICE)]
     yield from (("matters", state, path, "", found.counts[state, path]) for path in (TOTAL, *paths) for state in STATES)
     yield from (("voices", "waiting", path, "", found.counts["waiting", path]) for path in paths)
     yield from (("voices", "heard", "", code, n) for code, n in found.count_channels())
@@ -179,14 +179,14 @@ def _list_file_figures(viewer: Viewer, found: Overview, now: datetime) -> Iterat
         yield from (("trend", name, "", one.text, found.monthly[name, TOTAL, one.number]) for one in found.year.months)
 
 
-@page(verb=OFFICE)
+@declare_page_access(verb=OFFICE)
 def office_file(request: Request, form: str) -> HttpResponse:
     """Serve the office's figures as CSV or JSON."""
     now = timezone.now()
     found = count_overview(request.viewer, span=_read_span(request, FILE_SPAN), now=now)
     figures = list(_list_file_figures(request.viewer, found, now))
     if form == "csv":
-        body, kind = as_csv([FILE_HEADS, *figures]), "text/csv"
+        body, kind = build_csv([FILE_HEADS, *figures]), "text/csv"
     else:
         whole = {
             "made_at": moment(now),
@@ -197,4 +197,4 @@ def office_file(request: Request, form: str) -> HttpResponse:
         }
         body, kind = json.dumps(whole, ensure_ascii=False, indent=1).encode(), "application/json"
     response = HttpResponse(body, content_type=f"{kind}; charset=utf-8")
-    return as_download(response, f"office-{local_day(now)}.{form}", discloses=NOBODY)
+    return mark_as_download(response, f"office-{to_local_date(now)}.{form}", discloses=NOBODY)

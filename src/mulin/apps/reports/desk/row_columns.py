@@ -14,12 +14,12 @@ from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.step import get_status
 from mulin.apps.voice.rules.state import Result
 from mulin.core.meetings.models import AgendaItem, Meeting
-from mulin.core.places.queries import NAMES, community_title
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import NAMES, get_community_title
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
-from mulin.core.retelling import retold
+from mulin.core.retelling import translate_stored_text
 from mulin.core.workbench import Cell, Column
-from mulin.core.workbench.columns import read_lookup
+from mulin.core.workbench.columns import resolve_attribute_path
 
 RESULTS = {
     Result.RUNNING: pgettext_lazy("overview", "在办"),
@@ -48,7 +48,9 @@ def _link_matter(matter: Matter, note: str = "") -> Cell:
 def _link_meeting(title: str, meeting: Meeting, note: str = "") -> Cell:
     number = meeting.thread.number
     return Cell(
-        retold(title, NAMES.translate_name), href=reverse("deliberation:meeting", args=[number]), note=note or number
+        translate_stored_text(title, NAMES.translate_name),
+        href=reverse("deliberation:meeting", args=[number]),
+        note=note or number,
     )
 
 
@@ -57,17 +59,17 @@ def _build_number_column(lookup: str) -> Column:
 
 
 def _build_community_column(lookup: str) -> Column:
-    return Column(_("社区"), lambda row: community_title(read_lookup(row, lookup)), sort=lookup)
+    return Column(_("社区"), lambda row: get_community_title(resolve_attribute_path(row, lookup)), sort=lookup)
 
 
 def _build_day_column(label: Any, lookup: str) -> Column:
-    return Column(label, lambda row: (at := read_lookup(row, lookup)) and local_day(at), sort=lookup)
+    return Column(label, lambda row: (at := resolve_attribute_path(row, lookup)) and to_local_date(at), sort=lookup)
 
 
 def _build_delivery_cell(row: Commitment) -> Cell:
     if row.delivered_at is None:
         return Cell(_("已取消") if row.dropped_at else _("未办结"), style="soft")
-    day = local_day(row.delivered_at)
+    day = to_local_date(row.delivered_at)
     return Cell(day, tags=((_("逾期办结"), "warm"),) if day > row.due_on else ())
 
 

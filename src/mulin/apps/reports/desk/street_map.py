@@ -20,18 +20,18 @@ from mulin.apps.reports.rules.map_drawing import Shown, drawing, steps
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.month import read
 from mulin.core import gate
-from mulin.core.bars import bars
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
+from mulin.core.bars import render_bar_list
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
 
 
-@page(verb=OFFICE)
+@declare_page_access(verb=OFFICE)
 def street_map(request: Request) -> HttpResponse:
     """Show a month's matters per community on a map, with hot topics, for one category or all."""
     viewer = request.viewer
     wanted = request.GET.get("month", "")
     now = timezone.now()
-    text = wanted if read(wanted) else f"{local_day(now):%Y-%m}"
+    text = wanted if read(wanted) else f"{to_local_date(now):%Y-%m}"
     month, _place, places = asked(request, text)
     category = request.GET.get("category", "")
     category = category if category in categories.names() else ""
@@ -48,7 +48,7 @@ def street_map(request: Request) -> HttpResponse:
         for place in places
         if place.path.startswith(month.place)
     ]
-    topics = list(gate.visible(Topic.objects.order_by("rank"), viewer, "list")[:TOPICS])
+    topics = list(gate.filter_visible(Topic.objects.order_by("rank"), viewer, "list")[:TOPICS])
     context = {
         "month": month,
         "category": category,
@@ -59,6 +59,8 @@ def street_map(request: Request) -> HttpResponse:
         ),
         "steps": steps(max((one.n for one in shown), default=0)),
         "topics": topics,
-        "bars": bars(((one.name, one.n, one.link) for one in shown), lambda n: npgettext("数字后面", "件", "件", n)),
+        "bars": render_bar_list(
+            ((one.name, one.n, one.link) for one in shown), lambda n: npgettext("数字后面", "件", "件", n)
+        ),
     }
     return render(request, "reports/street_map.html", context)

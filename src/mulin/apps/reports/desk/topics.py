@@ -15,21 +15,21 @@ from mulin.apps.reports.desk.figure_rows import link_overview
 from mulin.apps.reports.models import Topic
 from mulin.apps.voice.models import Voice
 from mulin.core import gate, jobs
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, Cell, Column, DateFilter, Link, Listing, SearchFilter, serve_list
 
 TITLE, NO_WORDS = _("热点问题"), _("（没有共同的词）")
 
 
-@page(verb="matter.steer", post=True)
+@declare_page_access(verb="matter.steer", post=True)
 def overview(request: Request) -> HttpResponse:
     """List the hot topics, hottest first. They quote private texts, so there is no export."""
     viewer, now = request.viewer, timezone.now()
 
     def gather(_form: object) -> str:
         key = f"{topics.NAME}:{now:%Y-%m-%dT%H:%M}"  # asked twice in a minute it is one job
-        job = jobs.ask(topics.NAME, by=viewer, now=now, key=f"{key}:{viewer.ref}")
+        job = jobs.enqueue_job(topics.NAME, by=viewer, now=now, key=f"{key}:{viewer.ref}")
         return reverse("jobs:progress", args=[job.uuid])
 
     note = _("系统每晚分析近一年的诉求，至少 %(n)s 人反映同一件事才算热点。热度按人数计，越近越高；不对外公开。")
@@ -37,14 +37,14 @@ def overview(request: Request) -> HttpResponse:
         title=TITLE,
         subtitle=_("至少 %(n)s 人反映的同一件事，仅街道可见") % {"n": topics.FEWEST},
         parent=link_overview(viewer),
-        rows=gate.visible(Topic.objects.order_by("rank"), viewer, "list"),
+        rows=gate.filter_visible(Topic.objects.order_by("rank"), viewer, "list"),
         filters=[SearchFilter(_("关键词或地点"), ["words", "place"]), DateFilter(_("最近反映"), "last_at__date")],
         columns=[
             Column(_("关键词"), lambda row: Cell(row.words or NO_WORDS, reverse("reports:topic", args=[row.uuid]))),
             Column(_("地点"), lambda row: row.where or _("不止一处"), sort="place"),
             Column(_("反映人数"), "people", sort="people", numeric=True),
-            Column(_("首次反映"), lambda row: local_day(row.first_at), sort="first_at"),
-            Column(_("最近反映"), lambda row: local_day(row.last_at), sort="last_at"),
+            Column(_("首次反映"), lambda row: to_local_date(row.first_at), sort="first_at"),
+            Column(_("最近反映"), lambda row: to_local_date(row.last_at), sort="last_at"),
             Column(_("热度"), "warmth", sort="heat", numeric=True),
             Column(_("分析时间"), "made_at"),
         ],
@@ -62,12 +62,12 @@ def _link_request(voice: Voice) -> Cell:
     return Cell(Truncator(voice.words.text).chars(80), reverse("voice:voice_desk", args=[number]), number)
 
 
-@page(verb="matter.steer")
+@declare_page_access(verb="matter.steer")
 def one(request: Request, name: uuid.UUID) -> HttpResponse:
     """List the voices of a hot topic that the viewer may read."""
     viewer = request.viewer
-    topic = gate.get(Topic.objects.all(), viewer, "read", uuid=name)
-    rows = gate.visible(Voice.objects.filter(topics=topic, words__shredded_at=None), viewer, "list")
+    topic = gate.get_visible_or_404(Topic.objects.all(), viewer, "read", uuid=name)
+    rows = gate.filter_visible(Voice.objects.filter(topics=topic, words__shredded_at=None), viewer, "list")
     rows = rows.filter(viewer.build_scope_filter("voice.read")).select_related("thread", "words", "place")
     listing = Listing(
         title=topic.words or NO_WORDS,
@@ -78,7 +78,7 @@ def one(request: Request, name: uuid.UUID) -> HttpResponse:
         columns=[
             Column(_("诉求内容"), _link_request),
             Column(_("地点"), "place__title", sort="place_path"),
-            Column(_("反映日期"), lambda row: local_day(row.heard_at), sort="heard_at"),
+            Column(_("反映日期"), lambda row: to_local_date(row.heard_at), sort="heard_at"),
             Column(_("状态"), lambda row: row.get_state_display(), sort="state"),
         ],
         export=None,

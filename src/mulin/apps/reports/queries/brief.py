@@ -20,8 +20,8 @@ from mulin.apps.voice.rules.rates import Which
 from mulin.apps.voice.rules.state import Result
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.places.queries import community_path, community_title
-from mulin.core.records.days import ZONE, local_day
+from mulin.core.places.queries import get_community_path, get_community_title
+from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.records.models import Entry
 
 QUOTES, EVENTS, MONTHS = 12, 60, 24
@@ -43,7 +43,7 @@ SPOKEN = {"voices": Q(), "people": Q(speaker__isnull=False), "nameless": Q(speak
 def briefs(viewer: Viewer, purpose: str) -> QuerySet[Brief]:
     """Return the briefs that the viewer may see: drafts first, then the most recently published."""
     rows = Brief.objects.select_related("thread", "place").order_by(F("published_at").desc(nulls_first=True), "-pk")
-    return gate.visible(rows, viewer, purpose)
+    return gate.filter_visible(rows, viewer, purpose)
 
 
 def matters_of(brief: Brief) -> QuerySet[Matter]:
@@ -144,23 +144,25 @@ def counted(brief: Brief, *, now: datetime) -> Counted:
         **spoken,
         "promised": len(promises),
         "delivered": sum(row.delivered_at is not None for row in promises),
-        "late": sum(row.delivered_at is not None and local_day(row.delivered_at) > row.due_on for row in promises),
+        "late": sum(row.delivered_at is not None and to_local_date(row.delivered_at) > row.due_on for row in promises),
         "dropped": sum(row.dropped_at is not None for row in promises),
         "solved": results[Result.SOLVED],
         "not_solved": results[Result.NOT_SOLVED] + results[Result.AGAIN] + results[Result.EXPLAINED],
         "unjudged": results[Result.UNJUDGED],
         "running": results[Result.RUNNING],
     }
-    at = Counter(community_path(row.place_path) for row in matters)
+    at = Counter(get_community_path(row.place_path) for row in matters)
     about = Counter(row.category for row in matters)
     quotes = voices_of(brief).filter(words_public=True, words__shredded_at=None).select_related("words", "thread")
     return Counted(
         matters=matters,
         figures=figures,
         compared=compare(brief.counted.get("figures", {}), figures),
-        places=sorted(((path, community_title(path), n) for path, n in at.items()), key=lambda one: (-one[2], one[0])),
+        places=sorted(
+            ((path, get_community_title(path), n) for path, n in at.items()), key=lambda one: (-one[2], one[0])
+        ),
         categories=[(code, categories.name(code), n) for code, n in about.most_common()],
-        three=rates.of(_rounds(brief), now=now, least=rates.least_on(local_day(now))),
+        three=rates.of(_rounds(brief), now=now, least=rates.least_on(to_local_date(now))),
         first=first,
         months=_months(brief),
         tried=_tried(matters, promises, rounds),
@@ -198,12 +200,12 @@ def _tried(matters: list[Matter], promises: list[Commitment], rounds: list[Round
 def _events(brief: Brief, promises: list[Commitment], rounds: list[Round]) -> list[Event]:
     links = VoiceLink.objects.filter(matter__briefs=brief, undone_at=None).exclude(voice__state__in=Voice.GONE)
     first = links.select_related("voice", "matter__thread").order_by("voice__heard_at", "matter__opened_at", "pk")[:1]
-    events = [Event(local_day(link.voice.heard_at), "heard", link.matter) for link in first]
+    events = [Event(to_local_date(link.voice.heard_at), "heard", link.matter) for link in first]
     for row in promises:
-        events.append(Event(local_day(row.promised_at), "promised", row.matter, row.what))
+        events.append(Event(to_local_date(row.promised_at), "promised", row.matter, row.what))
         if row.delivered_at:
-            events.append(Event(local_day(row.delivered_at), "delivered", row.matter, row.what))
-    events += [Event(local_day(row.ended_at), "judged", row.matter, row.result) for row in rounds if row.ended_at]
+            events.append(Event(to_local_date(row.delivered_at), "delivered", row.matter, row.what))
+    events += [Event(to_local_date(row.ended_at), "judged", row.matter, row.result) for row in rounds if row.ended_at]
     return sorted(events, key=lambda event: event.day)[:EVENTS]
 
 

@@ -15,7 +15,7 @@ from django.utils.translation import ngettext
 from mulin.apps.reports.models import Brief
 from mulin.apps.reports.queries.brief import Counted
 from mulin.apps.voice.rules.rates import Rate, Which
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 GOOD, ALL, SILENT = "good", "all", "silent"
 
@@ -136,7 +136,7 @@ def _counted(lead: Clause, rest: Iterable[Clause]) -> Sentence:
 def _first(found: Counted) -> list[Clause]:
     if found.first is None:
         return []
-    day = dateformat.format(local_day(found.first), _("Y年n月j日"))
+    day = dateformat.format(to_local_date(found.first), _("Y年n月j日"))
     return [Clause(_("最早一次说于 %(day)s") % {"day": day}, "first", 1)]
 
 

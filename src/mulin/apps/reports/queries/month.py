@@ -20,7 +20,7 @@ from mulin.apps.voice.rules.matter import LIVE
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.state import Result
 from mulin.core.meetings.models import AgendaItem, Meeting
-from mulin.core.meetings.queries import OVER
+from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.records.models import Entry
 
 NOT_SOLVED = (Result.NOT_SOLVED, Result.AGAIN, Result.EXPLAINED)
@@ -121,14 +121,14 @@ KINDS = {
     ),
     "decided": Kind(
         lambda m, _now: AgendaItem.objects.filter(
-            _during("meeting__starts_at", m), meeting__state__in=OVER, postponed=False
+            _during("meeting__starts_at", m), meeting__state__in=HELD_STATES, postponed=False
         ).exclude(disposition=""),
         "meeting__place_path",
         "",
         "meeting__starts_at",
     ),
     "meetings": Kind(
-        lambda m, _now: Meeting.objects.filter(_during("starts_at", m), state__in=OVER),
+        lambda m, _now: Meeting.objects.filter(_during("starts_at", m), state__in=HELD_STATES),
         "place_path",
         "",
         "starts_at",

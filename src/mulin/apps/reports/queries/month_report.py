@@ -29,7 +29,7 @@ from mulin.core.gate import Viewer
 from mulin.core.meetings.models import AgendaItem
 from mulin.core.places.models import Place
 from mulin.core.records import queries as register
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 
 LATE, TOPICS, DECIDED = 20, 5, 30
@@ -221,7 +221,7 @@ def list_sections(viewer: Viewer) -> list[str]:
 
 
 def _topics(viewer: Viewer, place: str) -> QuerySet[Topic]:
-    found = gate.visible(with_public_title(Topic.objects.order_by("rank")), viewer, "list")
+    found = gate.filter_visible(with_public_title(Topic.objects.order_by("rank")), viewer, "list")
     return (found.filter(place_path__below=place) if place else found)[:TOPICS]
 
 
@@ -234,14 +234,14 @@ def _count(asked: Month, now: datetime) -> tuple[list[Figures], list[Three], lis
     decided = month.rows("decided", asked, "", now=now).select_related("meeting__thread")
     return (
         counted,
-        rates.several(narrows, now=now, least=rates.least_on(local_day(now))),
+        rates.several(narrows, now=now, least=rates.least_on(to_local_date(now))),
         list(decided[:DECIDED])[::-1] if counted[0].get_count("decided") else [],
     )
 
 
 def report(asked: Month, places: list[Place], viewer: Viewer, *, now: datetime) -> Report:
     """Build the monthly report in a fixed number of queries."""
-    with register.as_of(register.head()):
+    with register.pin_register_head(register.get_register_head()):
         counted, three, decided = once(lambda: _count(asked, now), "report", asked, now=now)
         late = _late(asked, now)
         lines = _lines(counted, asked, now)

@@ -20,7 +20,7 @@ from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import Rate, months
 from mulin.apps.voice.rules.state import Result
 from mulin.core.gate import Viewer
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 OFFICE, COMMUNITY, STEER = "office.see", "community.see", "matter.steer"
 STATES = ("late", "week", "running", "returned", "climbed", "meeting", "proposals", "watched")
@@ -37,7 +37,7 @@ class Period:
     @classmethod
     def ending_now(cls, now: datetime, count: int) -> Period:
         """Return the period of `count` months that ends with the current month."""
-        return cls(tuple(Month(number) for number in reversed(months(int(f"{local_day(now):%Y%m}"), count))))
+        return cls(tuple(Month(number) for number in reversed(months(int(f"{to_local_date(now):%Y%m}"), count))))
 
     @property
     def first_day(self) -> date:
@@ -121,7 +121,7 @@ class _Counting:
 
     def __init__(self, viewer: Viewer, place: str, span: int, now: datetime) -> None:
         self.viewer, self.place, self.now = viewer, place, now
-        today = local_day(now)
+        today = to_local_date(now)
         self.figures = build_figures(today)
         self.found = Overview(Period.ending_now(now, TREND_MONTHS), Period.ending_now(now, span), rates.least_on(today))
 

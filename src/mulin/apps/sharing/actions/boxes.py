@@ -16,8 +16,8 @@ from mulin.apps.sharing.queries.catalogue import is_taken
 from mulin.apps.sharing.queries.stations import need_keeper
 from mulin.core.gate import Viewer
 from mulin.core.records import idempotency
-from mulin.core.records.locking import locked
-from mulin.core.refusals import need
+from mulin.core.records.locking import lock_row
+from mulin.core.refusals import require
 
 USUAL, MOST = 50, 200
 
@@ -28,7 +28,7 @@ def _free(station: Station) -> QuerySet[Copy]:
 
 
 def _take(box: Box) -> Box:
-    row = locked(Box, "station__facility", "target__facility", pk=box.pk)
+    row = lock_row(Box, "station__facility", "target__facility", pk=box.pk)
     assert row  # noqa: S101 - boxes are never deleted
     return row
 
@@ -36,16 +36,16 @@ def _take(box: Box) -> Box:
 def _standing(box: Box, by: Viewer, now: datetime) -> Box:
     row = _take(box)
     need_keeper(by, row.station, now)
-    need(row.sent_at is None, _("这个书箱已经在路上了。"))
+    require(row.sent_at is None, _("这个书箱已经在路上了。"))
     return row
 
 
 def new_box(*, station: Station, target: Station, by: Viewer, now: datetime, fill: int = 0, key: str = "") -> Box:
     """Create a box for another station; `fill` packs that many titles the target lacks, longest unread first."""
     need_keeper(by, station, now)
-    need(target != station, _("请选另一个借用点。"))
+    require(target != station, _("请选另一个借用点。"))
     with transaction.atomic():
-        if (earlier := idempotency.claim(key, now=now)) is not None:
+        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Box.objects.get(uuid=earlier)
         box = Box.objects.create(barcode=new_labels(station, 1)[0], station=station, target=target)
         there = Copy.objects.filter(station=target, state=Copy.State.KEPT).values("item")
@@ -55,7 +55,7 @@ def new_box(*, station: Station, target: Station, by: Viewer, now: datetime, fil
         for item, copy in rows.values_list("item", "pk") if fill else ():
             chosen.setdefault(item, copy)  # one of each title
         Copy.objects.filter(pk__in=list(chosen.values())[:fill]).update(box=box)
-        idempotency.settle(key, str(box.uuid))
+        idempotency.store_form_token_result(key, str(box.uuid))
     return box
 
 
@@ -68,7 +68,7 @@ def pack(*, box: Box, copies: Sequence[Copy], by: Viewer, now: datetime, out: bo
             return []
         free = set(_free(box.station).filter(pk__in=keys).values_list("pk", flat=True))
         Copy.objects.filter(pk__in=free).update(box=box)
-        need(box.copies.count() <= MOST, _("一个书箱最多装 200 本。"))
+        require(box.copies.count() <= MOST, _("一个书箱最多装 200 本。"))
     return [copy for copy in copies if copy.pk not in free]
 
 
@@ -77,7 +77,7 @@ def address(*, box: Box, target: Station, by: Viewer, now: datetime) -> None:
     with transaction.atomic():
         box = _take(box)
         need_keeper(by, box.station, now)
-        need(box.sent_at or target != box.station, _("请选另一个借用点。"))
+        require(box.sent_at or target != box.station, _("请选另一个借用点。"))
         box.target = target
         box.save(update_fields=["target"])
 
@@ -94,13 +94,13 @@ def move(*, box: Box, station: Station, by: Viewer, now: datetime) -> tuple[Box,
         leaves = box.station == station and box.target != station
         if leaves and (box.sent_at or box.target is None):
             return box, box.copies.count()
-        need(leaves or box.sent_at or box.target == station, _("这个书箱登记在别处，还没有送出来。"))
+        require(leaves or box.sent_at or box.target == station, _("这个书箱登记在别处，还没有送出来。"))
         if box.sent_at is None:  # also where the sender forgot to scan it
             box.copies.exclude(pk__in=_free(box.station)).update(box=None)
         facts = {"source": box.station.facility.name, "target": (box.target if leaves else station).facility.name}  # type: ignore[union-attr]
         if leaves:
             count, box.sent_at = box.copies.update(state=Copy.State.TRAVELLING), now
-            need(count, _("这个书箱是空的，请先装书。"))
+            require(count, _("这个书箱是空的，请先装书。"))
         else:
             count = box.copies.update(state=Copy.State.KEPT, station=station, seen_at=now)
             box.station, box.target, box.sent_at = station, None, None

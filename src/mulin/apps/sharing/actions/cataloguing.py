@@ -21,11 +21,11 @@ from mulin.apps.sharing.queries.stations import kept_by, need_keeper
 from mulin.apps.sharing.rules.classes import shelf_key
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Facility
-from mulin.core.places.normal import name_key
+from mulin.core.places.normal import build_name_key
 from mulin.core.records import attachments, idempotency, search
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 BATCH, MOST_COPIES = 500, 200
 
@@ -46,10 +46,10 @@ class Facts:
 
     def compute_key(self, station: Station) -> str:
         """Return the key that identifies the item; the title counts too, as the volumes of a set share an ISBN."""
-        edition = self.isbn or name_key(f"{self.author}|{self.publisher}|{self.year}")
+        edition = self.isbn or build_name_key(f"{self.author}|{self.publisher}|{self.year}")
         # A book is one item across all stations; any other item belongs to its own station.
         which = edition if self.kind == Kind.BOOK else station.number
-        return hashlib.sha256(f"{self.kind}|{name_key(self.title, 200)}|{which}".encode()).hexdigest()[:32]
+        return hashlib.sha256(f"{self.kind}|{build_name_key(self.title, 200)}|{which}".encode()).hexdigest()[:32]
 
     def build_field_values(self, key: str) -> dict[str, object]:
         """Return the details as field values for an `Item` row."""
@@ -93,7 +93,7 @@ def add_many(
                 )
                 new.append(items[key])
         Item.objects.bulk_create(new, BATCH)
-        search.index_many(ITEM, map(text_of, new))
+        search.index_search_texts(ITEM, map(text_of, new))
         copies = [
             Copy(
                 item=items[key],
@@ -130,41 +130,45 @@ def add(
     A room can be listed only once, and must lie in the station's community.
     """
     need_keeper(by, station, now)
-    need(1 <= count <= MOST_COPIES and (count == 1 or not barcode), _("一个条码只能登记一件。有好几件，条码请空着。"))
-    need((facts.kind == Kind.ROOM) == bool(facts.facility), _("登记场地要选地图上的一处；别的东西不用选。"))
+    require(
+        1 <= count <= MOST_COPIES and (count == 1 or not barcode), _("一个条码只能登记一件。有好几件，条码请空着。")
+    )
+    require((facts.kind == Kind.ROOM) == bool(facts.facility), _("登记场地要选地图上的一处；别的东西不用选。"))
     with acting(station.place_path, by=by, now=now) if picture else transaction.atomic():
-        if (earlier := idempotency.claim(key, now=now)) is not None:
+        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Copy.objects.get(uuid=earlier)
         if facts.facility:
-            need(facts.facility.place_path.startswith(station.place_path), _("只能登记本社区的场地。"))
+            require(facts.facility.place_path.startswith(station.place_path), _("只能登记本社区的场地。"))
             listed = Item.objects.filter(Q(facility=facts.facility) | Q(key=facts.compute_key(station)))
-            need(count == 1 and not listed.exists(), _("一处场地只登记一次。"))
+            require(count == 1 and not listed.exists(), _("一处场地只登记一次。"))
         copy = add_many(lines=[Line(facts, station, barcode)] * count, by=by, now=now)[1][0]
         if picture:
             _picture(copy.item, picture, by, now)
-        idempotency.settle(key, str(copy.uuid))
+        idempotency.store_form_token_result(key, str(copy.uuid))
     return copy
 
 
 def _picture(item: Item, photo: bytes, by: Viewer, now: datetime) -> None:
     with acting(item.place_path, by=by, now=now) as acts:
         before = item.picture
-        item.picture = attachments.keep(acts.thread, photo, role="item", audience=Attachment.PUBLIC, now=now)
-        need(item.picture.width, _("照片请用 JPG、PNG 或 WebP 格式。"))
+        item.picture = attachments.create_attachment(
+            acts.thread, photo, role="item", audience=Attachment.PUBLIC, now=now
+        )
+        require(item.picture.width, _("照片请用 JPG、PNG 或 WebP 格式。"))
         item.save(update_fields=["picture"])
         acts.add_entry("thing_photographed", name=item.station.facility.name, file=item.picture.sha256)
         if before:
-            attachments.drop(before, by=by, now=now)
+            attachments.delete_attachment(before, by=by, now=now)
 
 
 def change(*, item: Item, facts: Facts, by: Viewer, now: datetime, picture: bytes = b"") -> None:
     """Correct an item's details; any keeper of a station that owns a copy may do so."""
-    if not item.copies.filter(home__in=kept_by(by, local_day(now)).values("pk")).exists():
+    if not item.copies.filter(home__in=kept_by(by, to_local_date(now)).values("pk")).exists():
         raise Http404
     with acting(item.place_path, by=by, now=now):
         item = lock(item.pk)
         Item.objects.filter(pk=item.pk).update(**facts.build_field_values(facts.compute_key(item.station)))
-        search.refresh(ITEM, [item.pk])
+        search.refresh_search_index(ITEM, [item.pk])
         if picture:
             _picture(item, picture, by, now)
 
@@ -176,8 +180,8 @@ def change_copy(*, copy: Copy, state: str, barcode: str, by: Viewer, now: dateti
         barcode = barcode or new_labels(copy.home, 1)[0]
         item, copy = lock(copy.item_id), Copy.objects.get(pk=copy.pk)
         if state != copy.state:
-            need(not copy.loans.filter(state=Loan.State.OUT).exists(), _("这一件借出去了，请先办还回或者记丢失。"))
-            need(state != Copy.State.TRAVELLING, _("要送到别处，请装进书箱。"))
+            require(not copy.loans.filter(state=Loan.State.OUT).exists(), _("这一件借出去了，请先办还回或者记丢失。"))
+            require(state != Copy.State.TRAVELLING, _("要送到别处，请装进书箱。"))
             copy.state, copy.box, copy.seen_at = state, None, now
         copy.barcode = barcode
         copy.save()
@@ -200,6 +204,6 @@ def remove_items(*, items: Sequence[Item]) -> dict[int, str]:
     """Delete mistakenly imported items that have no copies or loans; return the others, each with the reason."""
     rows = Item.objects.filter(pk__in=[item.pk for item in items])
     used = set(rows.filter(Q(copies__isnull=False) | Q(loans__isnull=False)).values_list("pk", flat=True))
-    search.forget(ITEM, [item.pk for item in items if item.pk not in used])
+    search.remove_from_search_index(ITEM, [item.pk for item in items if item.pk not in used])
     rows.exclude(pk__in=used).delete()
     return dict.fromkeys(used, _("还有这本书"))

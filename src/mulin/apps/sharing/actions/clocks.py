@@ -16,13 +16,13 @@ from mulin.apps.sharing.actions.notices import about
 from mulin.apps.sharing.models import Item, Kind, Loan
 from mulin.apps.sharing.rules.terms import TO_CONFIRM, TO_FETCH
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.news import day
+from mulin.core.news import format_chinese_date
 from mulin.core.notifications import deadlines, kinds, personal
-from mulin.core.notifications.kinds import Wording
+from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.models import Notification
-from mulin.core.notifications.short_forms import Form, Short
-from mulin.core.places.open_days import OpenDays, is_closed
-from mulin.core.records.days import local_day
+from mulin.core.notifications.short_forms import ShortMessage, TemplateKind
+from mulin.core.places.open_days import OpenDays, is_permanently_closed
+from mulin.core.records.days import to_local_date
 
 State = Loan.State
 FETCH, CONFIRM = "sharing.fetch", "sharing.confirm"
@@ -35,30 +35,49 @@ def _get_kind(loan: Loan) -> str:
 def compute_last_day(loan: Loan, now: datetime, *, rung: bool = True, open_days: OpenDays | None = None) -> date:
     """Return the last day to collect or confirm a reservation if the borrower is told now."""
     allowance = TO_FETCH if loan.confirm_by is None else TO_CONFIRM
-    end = deadlines.compute_deadline(allowance, now, rung=rung, place=loan.station.facility, open_days=open_days)
-    return max(deadlines.last_day_before(end), loan.confirm_by or date.min)
+    end = deadlines.compute_response_deadline(
+        allowance, now, rung=rung, place=loan.station.facility, open_days=open_days
+    )
+    return max(deadlines.get_last_day_of_deadline(end), loan.confirm_by or date.min)
 
 
-def word(loan: Loan, last: date) -> Wording:
+def word(loan: Loan, last: date) -> MessageWording:
     """Build the message that says by when to collect or confirm; it never names a book's title."""
     station = loan.station.facility.name
     if loan.confirm_by is None:
-        short = Short(f"书留好了，{day(last)}以前来拿", Form.ANSWER, "您等的书", "请来拿", last, place=station)
-        return Wording(f"您等的书在{station}留好了，请在{day(last)}以前来拿。", short)
-    text = f"每周用的“{loan.item.title}”，您还来吗？请在{day(last)}以前告诉{station}，不然就让给别人了。"
-    return Wording(
-        text, Short(f"还用请在{day(last)}以前回话", Form.ANSWER, loan.item.title, "请回话", last, place=station)
+        short = ShortMessage(
+            f"书留好了，{format_chinese_date(last)}以前来拿",
+            TemplateKind.ANSWER,
+            "您等的书",
+            "请来拿",
+            last,
+            place=station,
+        )
+        return MessageWording(f"您等的书在{station}留好了，请在{format_chinese_date(last)}以前来拿。", short)
+    text = (
+        f"每周用的“{loan.item.title}”，您还来吗？请在{format_chinese_date(last)}以前告诉{station}，不然就让给别人了。"
+    )
+    return MessageWording(
+        text,
+        ShortMessage(
+            f"还用请在{format_chinese_date(last)}以前回话",
+            TemplateKind.ANSWER,
+            loan.item.title,
+            "请回话",
+            last,
+            place=station,
+        ),
     )
 
 
 def announce(loan: Loan, now: datetime, *, by: Viewer = SYSTEM) -> None:
     """Queue the message whose delivery starts the borrower's time to collect or confirm."""
-    if loan.person and not is_closed(loan.station.facility, local_day(now)):
+    if loan.person and not is_permanently_closed(loan.station.facility, to_local_date(now)):
         wording, link = word(loan, loan.confirm_by or loan.due_on), reverse("sharing:mine")
-        note = personal.Note(
+        note = personal.PersonalNote(
             loan.person, about(loan), wording.text, kind=_get_kind(loan), short=wording.short, link=link
         )
-        personal.tell([note], now=now, by=by)
+        personal.queue_personal_notes([note], now=now, by=by)
 
 
 def _untold() -> QuerySet[Loan]:
@@ -78,19 +97,19 @@ def _store(loan: Loan, last: date, *, untold: bool) -> None:
     _untold().filter(series=loan.series).update(untold=untold, **{column: last})
 
 
-def _reword(messages: Sequence[Notification], now: datetime) -> dict[int, Wording | None]:
+def _reword(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
     loans, open_days = _list_untold(), OpenDays()
-    worded: dict[int, Wording | None] = dict.fromkeys(message.pk for message in messages)
+    worded: dict[int, MessageWording | None] = dict.fromkeys(message.pk for message in messages)
     for message in messages:
-        if (loan := loans.get(message.about)) and not is_closed(loan.station.facility, local_day(now)):
-            last = compute_last_day(loan, now, rung=deadlines.is_rung(message), open_days=open_days)
+        if (loan := loans.get(message.about)) and not is_permanently_closed(loan.station.facility, to_local_date(now)):
+            last = compute_last_day(loan, now, rung=deadlines.is_delivered_by_worker(message), open_days=open_days)
             worded[message.pk] = word(loan, last)
     return worded
 
 
 def _start_clock(message: Notification, now: datetime) -> None:
     if loan := _list_untold().get(message.about):
-        _store(loan, compute_last_day(loan, now, rung=deadlines.is_rung(message)), untold=False)
+        _store(loan, compute_last_day(loan, now, rung=deadlines.is_delivered_by_worker(message)), untold=False)
 
 
 def keep_waiting(now: datetime, open_days: OpenDays) -> None:
@@ -98,15 +117,15 @@ def keep_waiting(now: datetime, open_days: OpenDays) -> None:
 
     A book at a station that has been closed is held in the same way.
     """
-    today = local_day(now)
+    today = to_local_date(now)
     kept = Loan.objects.filter(state=State.READY, item__kind=Kind.BOOK, untold=False, to_door=False)
     if (stranded := kept.filter(station__facility__ends_on__lt=today)).exists():
         stranded.update(untold=True)
     loans = _list_untold()
-    on_its_way = {kind: deadlines.list_unheard(kind) for kind in set(map(_get_kind, loans.values()))}
+    on_its_way = {kind: deadlines.list_undelivered_recipients(kind) for kind in set(map(_get_kind, loans.values()))}
     for reference, loan in loans.items():
         last = compute_last_day(loan, now, open_days=open_days)
-        reachable = loan.person and not loan.person.left_on and not is_closed(loan.station.facility, today)
+        reachable = loan.person and not loan.person.left_on and not is_permanently_closed(loan.station.facility, today)
         silent = reachable and (reference, loan.person_id) not in on_its_way[_get_kind(loan)]
         if silent or last != (loan.confirm_by or loan.due_on):
             with transaction.atomic():
@@ -121,4 +140,4 @@ def keep_waiting(now: datetime, open_days: OpenDays) -> None:
 def register() -> None:
     """Register the deadline notifications, which are reworded on delivery and start the response period."""
     for name in (FETCH, CONFIRM):
-        kinds.register(kinds.Kind(name, reword=_reword, on_told=_start_clock))
+        kinds.register(kinds.NotificationKind(name, reword=_reword, on_told=_start_clock))

@@ -10,13 +10,13 @@ from django.utils.translation import override
 
 from mulin.apps.sharing.models import Loan
 from mulin.core.gate import Viewer
-from mulin.core.news import day, sentence
+from mulin.core.news import ensure_full_stop, format_chinese_date
 from mulin.core.notifications import appointments
-from mulin.core.notifications.appointments import Change, Subject
-from mulin.core.notifications.date_wording import Phrase, Slot, Style
+from mulin.core.notifications.appointments import AppointmentSubject, DateChange
+from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot
 
 State = Loan.State
-STYLE = Style(
+STYLE = DateWordingStyle(
     "loan",
     new=Phrase("{place}答应了：{when}，{title}给您留着。", "{when}给您留着，{place}", "给您留着"),
     moved=Phrase("您约的{title}，原定{was}，改在{when}，{place}。", "{was}改在{when}，{place}", "改了"),
@@ -31,17 +31,17 @@ def _word_hand_over(loan: Loan) -> str:
     """Return when to collect and return a thing if its station is shut on the first or last day."""
     if loan.fetch_on is None or not loan.has_other_days:
         return ""
-    return f"照开门的日子，请{day(loan.fetch_on)}来拿，{day(loan.due_on)}还。"
+    return f"照开门的日子，请{format_chinese_date(loan.fetch_on)}来拿，{format_chinese_date(loan.due_on)}还。"
 
 
-def _build_change(loan: Loan, remark: str) -> Change | None:
+def _build_change(loan: Loan, remark: str) -> DateChange | None:
     if loan.starts_at is None:
         return None
     key, slot = loan.uuid.hex[:12], Slot(loan.starts_at, loan.ends_at, loan.station.facility.name)
     if loan.state == State.READY:
-        return Change(key, None, slot, _word_hand_over(loan) + remark)
-    why = f"没借到：{loan.get_why_display()}。{sentence(loan.answer)}" if loan.why else BY_KEEPER
-    return Change(key, slot, None, why)
+        return DateChange(key, None, slot, _word_hand_over(loan) + remark)
+    why = f"没借到：{loan.get_why_display()}。{ensure_full_stop(loan.answer)}" if loan.why else BY_KEEPER
+    return DateChange(key, slot, None, why)
 
 
 def announce_days(loan: Loan, about: str, now: datetime, *, by: Viewer, agreed: bool, partly: bool = False) -> bool:
@@ -52,8 +52,13 @@ def announce_days(loan: Loan, about: str, now: datetime, *, by: Viewer, agreed: 
     changed = Q(state__in=[State.MISSED, State.DROPPED], closed_at=now) | Q(state=State.READY if agreed else None)
     rows = Loan.objects.filter(changed, series=loan.series, ends_at__gt=now).select_related("station__facility")
     with override("zh-hans"):
-        subject = Subject(about, STYLE, str(loan.item), reverse("sharing:mine"))
+        subject = AppointmentSubject(about, STYLE, str(loan.item), reverse("sharing:mine"))
         changes = [_build_change(row, PARTLY if partly else "") for row in rows.order_by("starts_at")]
-    notices = [one for change in changes if change for one in appointments.for_people([loan.person], subject, change)]
-    appointments.announce(notices, now=now, by=by)
+    notices = [
+        one
+        for change in changes
+        if change
+        for one in appointments.build_notices_for_people([loan.person], subject, change)
+    ]
+    appointments.announce_date_changes(notices, now=now, by=by)
     return bool(notices)

@@ -16,7 +16,7 @@ from mulin.apps.sharing.queries.loans import JOINS
 from mulin.apps.sharing.rules.terms import NOTICE, WAITS
 from mulin.core.events import PersonLeft, PersonStayed
 from mulin.core.places.open_days import OpenDays
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 State, Why = Loan.State, Loan.Why
 
@@ -34,7 +34,7 @@ def _due(today: date) -> Q:
 
 def lapse(*, now: datetime) -> None:
     """End requests that were not answered, collected or confirmed, or whose room closed; send reminders."""
-    today, open_days = local_day(now), OpenDays()
+    today, open_days = to_local_date(now), OpenDays()
     clocks.keep_waiting(now, open_days)
     reminding.move_to_open_days(now, open_days)
     reminding.remind(now, open_days)
@@ -111,7 +111,7 @@ def on_person_left(event: PersonLeft) -> None:
 
 def on_person_stayed(event: PersonStayed) -> None:
     """Reopen the requests that a mistaken departure cancelled, in their old queue position."""
-    today = local_day(event.at)
+    today = to_local_date(event.at)
     dropped = Loan.objects.filter(person__uuid=event.person, why=Why.LEFT, closed_at__gte=event.left_at)
     for key in sorted(set(dropped.values_list("item", flat=True))):
         item = lock(key)

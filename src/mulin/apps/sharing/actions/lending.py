@@ -17,13 +17,13 @@ from mulin.apps.sharing.queries import loans
 from mulin.apps.sharing.queries.stations import need_keeper, terms
 from mulin.apps.sharing.rules.terms import Terms, span, spare
 from mulin.core.gate import Viewer
-from mulin.core.notifications.deadlines import Allowance, compute_deadline, last_day_before
+from mulin.core.notifications.deadlines import TimeAllowance, compute_response_deadline, get_last_day_of_deadline
 from mulin.core.people.models import Person
-from mulin.core.places.normal import tidy
+from mulin.core.places.normal import collapse_whitespace
 from mulin.core.places.open_days import OpenDays
 from mulin.core.records import attachments
-from mulin.core.records.days import end_of, local_day, midnight
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import end_of_day, start_of_day, to_local_date
+from mulin.core.refusals import Refusal, require
 
 State = Loan.State
 DAY = timedelta(days=1)
@@ -85,7 +85,7 @@ def _end(loan: Loan, now: datetime) -> None:
     """Close a returned loan; a room's key returned before the booked time leaves the room reserved."""
     if loan.item.kind == Kind.ROOM and span(loan)[0] > now:
         loan.state, loan.copy, loan.out_at = State.READY, None, None
-        loan.due_on = last_day_before(span(loan)[1])
+        loan.due_on = get_last_day_of_deadline(span(loan)[1])
         loan.save()
     else:
         close(loan, State.BACK, now)
@@ -149,8 +149,10 @@ def _promised(item: Item, person: Person, live: list[Loan], now: datetime) -> Lo
     agreed = [one for one in _hers(item, person, live) if one.state == State.READY and not item.is_book]
     if not agreed:
         return None
-    tomorrow = local_day(now) + DAY
-    soon = max(end_of(tomorrow), midnight(OpenDays().find_next_open_day(item.station.facility, tomorrow) or tomorrow))
+    tomorrow = to_local_date(now) + DAY
+    soon = max(
+        end_of_day(tomorrow), start_of_day(OpenDays().find_next_open_day(item.station.facility, tomorrow) or tomorrow)
+    )
     return min((one for one in agreed if span(one)[0] < soon and now < span(one)[1]), key=span, default=None)
 
 
@@ -166,16 +168,16 @@ def _second(item: Item, person: Person, station: Station, live: list[Loan], now:
 
 def _free_until(item: Item, others: list[Loan], last: date, now: datetime) -> date | None:
     """Return the last day up to `last` that a thing can stay out without breaking others' reservations."""
-    stock, day = max(loans.stock(item), 1), local_day(now)
-    while day <= last and spare(stock, others, max(now, midnight(day)), end_of(day), now) > 0:
+    stock, day = max(loans.stock(item), 1), to_local_date(now)
+    while day <= last and spare(stock, others, max(now, start_of_day(day)), end_of_day(day), now) > 0:
         day += DAY
-    return day - DAY if day > local_day(now) else None
+    return day - DAY if day > to_local_date(now) else None
 
 
 def compute_due(station: Station, last: date, now: datetime) -> date:
     """Return the due date of a loan that may run until `last`, allowing for the station's opening days."""
-    allowance = Allowance(days=(last - local_day(now)).days)
-    return last_day_before(compute_deadline(allowance, now, place=station.facility))
+    allowance = TimeAllowance(days=(last - to_local_date(now)).days)
+    return get_last_day_of_deadline(compute_response_deadline(allowance, now, place=station.facility))
 
 
 def _fit_due(item: Item, station: Station, others: list[Loan], last: date, now: datetime) -> tuple[date, date] | None:
@@ -185,7 +187,7 @@ def _fit_due(item: Item, station: Station, others: list[Loan], last: date, now: 
         return None
     due = compute_due(station, min(free, last), now)
     if due > free + DAY:  # it may come back on the day on which the next one fetches it
-        due = OpenDays().find_last_open_day(station.facility, local_day(now), free) or free
+        due = OpenDays().find_last_open_day(station.facility, to_local_date(now), free) or free
     return due, min(due, free)
 
 
@@ -208,7 +210,7 @@ def _against(copy: Copy, person: Person, rule: Terms, live: list[Loan], *, promi
 def _give(
     copy: Copy, person: Person, station: Station, live: list[Loan], now: datetime, *, anyway: bool, look: str
 ) -> Lent:
-    item, today = copy.item, local_day(now)
+    item, today = copy.item, to_local_date(now)
     rule, promised = terms(item, station, today), _promised(item, person, live, now)
     young = rule.describe_age_objection(person.birth_year, today, person.birth_date)
     if young and item.kind == Kind.VEHICLE:  # a child might be hurt: a keeper's word is not enough
@@ -219,17 +221,22 @@ def _give(
     waited = next(iter(_hers(item, person, live)), None) if item.is_book else promised
     loan = waited or new_loan(item, person, station, now)
     others = [one for one in live if one.item_id == item.pk and one is not loan]
-    last = last_day_before(span(promised)[1]) if promised else rule.compute_last_day(today)
+    last = get_last_day_of_deadline(span(promised)[1]) if promised else rule.compute_last_day(today)
     due = compute_due(station, last, now)
     if item.kind in (Kind.TOOL, Kind.VEHICLE):
         if not (fitted := _fit_due(item, station, others, last, now)):
             against.append(_("今天已经答应借给别人了。"))
         due, last = fitted or ((due, last) if promised else (today, today))
-        loan.starts_at, loan.ends_at = now, end_of(last)
+        loan.starts_at, loan.ends_at = now, end_of_day(last)
     if against and not anyway:
         return Lent(against=against)
     loan.state, loan.copy, loan.station, loan.from_path = State.OUT, copy, station, copy.place_path
-    loan.out_at, loan.due_on, loan.look_out, loan.overruled = now, due, tidy(look), loan.overruled or bool(against)
+    loan.out_at, loan.due_on, loan.look_out, loan.overruled = (
+        now,
+        due,
+        collapse_whitespace(look),
+        loan.overruled or bool(against),
+    )
     loan.untold, loan.fetch_on, loan.reminder = False, None, Loan.Reminder.NONE
     loan.save()
     if waited and item.is_book:
@@ -242,11 +249,11 @@ def _give(
 
 def _renew(loan: Loan, now: datetime, *, anyway: bool) -> list[str]:
     """Restart a loan's period from today, or return the objections; a second renewal that day does nothing."""
-    item, today = loan.item, local_day(now)
+    item, today = loan.item, to_local_date(now)
     rule = terms(item, loan.station, today)
     last = rule.compute_last_day(today)
     due = compute_due(loan.station, last, now)
-    if due <= loan.due_on or item.kind == Kind.ROOM or (loan.out_at and local_day(loan.out_at) == today):
+    if due <= loan.due_on or item.kind == Kind.ROOM or (loan.out_at and to_local_date(loan.out_at) == today):
         return []
     others, against = [one for one in loans.live(item) if one.pk != loan.pk], []
     if loan.renewals >= rule.renewals:
@@ -264,7 +271,7 @@ def _renew(loan: Loan, now: datetime, *, anyway: bool) -> list[str]:
         return against
     reminding.withdraw(loan, now)
     loan.due_on, loan.renewals, loan.overruled = due, loan.renewals + 1, loan.overruled or bool(against)
-    loan.ends_at, loan.reminder = None if item.is_book else end_of(last), Loan.Reminder.NONE
+    loan.ends_at, loan.reminder = None if item.is_book else end_of_day(last), Loan.Reminder.NONE
     loan.save()
     if any(one.state in WAITING for one in others):
         recheck(item, now)
@@ -275,9 +282,9 @@ def renew(*, loan: Loan, by: Viewer, now: datetime, anyway: bool = False) -> Loa
     """Extend a loan; with `anyway` a keeper overrides the objections."""
     with transaction.atomic():
         loan = take(loan, by, now, hers_too=not anyway)
-        need(loan.state == State.OUT, _("现在没有借着，不用续借。"))
+        require(loan.state == State.OUT, _("现在没有借着，不用续借。"))
         against = _renew(loan, now, anyway=anyway)
-        need(not against, " ".join(against))
+        require(not against, " ".join(against))
     return loan
 
 
@@ -287,12 +294,12 @@ def hand_over(*, loan: Loan, copy: Copy, by: Viewer, now: datetime, look: str = 
         loan = take(loan, by, now)
         if loan.state == State.OUT:
             return
-        need(loan.state == State.READY and loan.person and copy.item_id == loan.item_id, _("这一件现在不能交出去。"))
+        require(loan.state == State.READY and loan.person and copy.item_id == loan.item_id, _("这一件现在不能交出去。"))
         assert loan.person  # noqa: S101 - said above
         due = loan.item.is_book or _promised(loan.item, loan.person, [loan], now)
-        need(due, _("不是约好的日子，最早可以提前一天来拿。"))
+        require(due, _("不是约好的日子，最早可以提前一天来拿。"))
         lent = lend(copy=copy, person=loan.person, station=loan.station, by=by, now=now, anyway=True, look=look)
-        need(lent.loan, " ".join(lent.against))
+        require(lent.loan, " ".join(lent.against))
 
 
 def look_over(
@@ -301,12 +308,12 @@ def look_over(
     """Return a copy if it is still out and record its condition; a `broken` copy is no longer lent."""
     with acting(loan.station.place_path, by=by, now=now) as acts:
         loan = take(loan, by, now)
-        need(loan.copy and loan.state in (State.OUT, State.BACK), _("这一件还没有交出去。"))
+        require(loan.copy and loan.state in (State.OUT, State.BACK), _("这一件还没有交出去。"))
         assert loan.copy  # noqa: S101 - said above
-        need(not broken or tidy(look) or photo, _("请写一句哪里坏了，或者拍一张照片。"))
-        changes: dict[str, object] = {"look_back": tidy(look)} if tidy(look) else {}
+        require(not broken or collapse_whitespace(look) or photo, _("请写一句哪里坏了，或者拍一张照片。"))
+        changes: dict[str, object] = {"look_back": collapse_whitespace(look)} if collapse_whitespace(look) else {}
         if photo and loan.photo_id is None:
-            changes["photo"] = file = attachments.keep(acts.thread, photo, role="damage", now=now)
+            changes["photo"] = file = attachments.create_attachment(acts.thread, photo, role="damage", now=now)
             acts.add_entry("thing_photographed", name=loan.station.facility.name, file=file.sha256)
         if broken:
             Copy.objects.filter(pk=loan.copy.pk, state=Copy.State.KEPT).update(state=Copy.State.BROKEN)

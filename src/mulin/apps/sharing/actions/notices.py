@@ -12,10 +12,10 @@ from django.utils.translation import override
 from mulin.apps.sharing.actions.date_notices import announce_days
 from mulin.apps.sharing.models import Loan
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.notifications import personal
-from mulin.core.notifications.short_forms import Short
-from mulin.core.records.days import local_day
+from mulin.core.notifications.short_forms import ShortMessage
+from mulin.core.records.days import to_local_date
 
 COMING = _("您等的书在%(station)s留好了，社区找一位邻居给您送去。")
 AGREED = _("%(station)s答应了：%(day)s起，%(thing)s给您留着。")
@@ -30,12 +30,12 @@ CLOSED = _("这处场地那时候已经不开了，请另找一处。")
 
 def about(loan: Loan) -> str:
     """Return the reference under which notifications about a loan request are stored."""
-    return personal.reference("JY", loan.series)
+    return personal.format_arrangement_reference("JY", loan.series)
 
 
 def outdated(loan: Loan, now: datetime) -> None:
     """Withdraw the unsent messages about a loan request, which are no longer true."""
-    personal.withdraw([about(loan)], now=now)
+    personal.withdraw_pending_notes([about(loan)], now=now)
 
 
 def tell(loan: Loan, text: str | Promise, now: datetime, *, by: Viewer = SYSTEM) -> None:
@@ -50,12 +50,14 @@ def tell(loan: Loan, text: str | Promise, now: datetime, *, by: Viewer = SYSTEM)
         facts = {
             "station": loan.station.facility.name,
             "thing": _("图书") if loan.item.is_book else loan.item,
-            "day": short_day(local_day(loan.starts_at or loan.asked_at)),
-            "due": short_day(loan.due_on),
+            "day": format_short_date(to_local_date(loan.starts_at or loan.asked_at)),
+            "due": format_short_date(loan.due_on),
             "why": loan.get_why_display(),
             "answer": loan.answer,
         }
         news = "书留好了，请邻居给您送去" if text is COMING else "留的书不在了，来以前请先问" if text is GONE else ""
-        short = Short(news, title=loan.station.facility.name) if news else None
-        note = personal.Note(loan.person, about(loan), str(text) % facts, short=short, link=reverse("sharing:mine"))
-        personal.tell([note], by=by, now=now)
+        short = ShortMessage(news, title=loan.station.facility.name) if news else None
+        note = personal.PersonalNote(
+            loan.person, about(loan), str(text) % facts, short=short, link=reverse("sharing:mine")
+        )
+        personal.queue_personal_notes([note], by=by, now=now)

@@ -14,14 +14,14 @@ from django.urls import reverse
 from mulin.apps.sharing.actions import clocks, notices
 from mulin.apps.sharing.models import LIVE, Item, Kind, Loan, Station
 from mulin.apps.sharing.rules.terms import span
-from mulin.core.news import day
+from mulin.core.news import format_chinese_date
 from mulin.core.notifications import hearing, kinds, personal
-from mulin.core.notifications.kinds import Wording
+from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.models import Notification
-from mulin.core.notifications.short_forms import Form, Short
-from mulin.core.places.open_days import OpenDays, is_closed
+from mulin.core.notifications.short_forms import ShortMessage, TemplateKind
+from mulin.core.places.open_days import OpenDays, is_permanently_closed
 from mulin.core.records import calendar
-from mulin.core.records.days import end_of, local_day, midnight
+from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 
 State, Reminder = Loan.State, Loan.Reminder
 DUE = "sharing.due"
@@ -33,7 +33,7 @@ BY_THE_DAY = Q(item__kind__in=(Kind.TOOL, Kind.VEHICLE), state__in=(State.ASKED,
 
 def _about(loan: Loan) -> str:
     """Return a reference shared by all loans due at one station on one day, so that they make one message."""
-    return personal.reference("HS", uuid5(loan.station.uuid, loan.due_on.isoformat()))
+    return personal.format_arrangement_reference("HS", uuid5(loan.station.uuid, loan.due_on.isoformat()))
 
 
 def _group(loans: Iterable[Loan]) -> dict[tuple[str, int | None], list[Loan]]:
@@ -43,7 +43,7 @@ def _group(loans: Iterable[Loan]) -> dict[tuple[str, int | None], list[Loan]]:
     return found
 
 
-def _word(loans: Sequence[Loan], today: date) -> Wording:
+def _word(loans: Sequence[Loan], today: date) -> MessageWording:
     due, station = loans[0].due_on, loans[0].station.facility.name
     books = sum(loan.item.is_book for loan in loans)
     things = [
@@ -53,11 +53,21 @@ def _word(loans: Sequence[Loan], today: date) -> Wording:
     ]
     what = "、".join([*([f"{books}本书"] if books else []), *dict.fromkeys(things)])
     if due < today:
-        text = f"您在{station}借的{what}，{day(due)}到期了，还没有还。请尽快还回来，有难处请打电话说一声。"
-        return Wording(text, Short(f"{day(due)}到期了，请尽快还", Form.DUE, what, "已经到期", due, place=station))
+        text = (
+            f"您在{station}借的{what}，{format_chinese_date(due)}到期了，还没有还。请尽快还回来，有难处请打电话说一声。"
+        )
+        return MessageWording(
+            text,
+            ShortMessage(
+                f"{format_chinese_date(due)}到期了，请尽快还", TemplateKind.DUE, what, "已经到期", due, place=station
+            ),
+        )
     moved = "原定的那天不开门，改到" if any(loan.reminder == Reminder.MOVED for loan in loans) else ""
-    text = f"您在{station}借的{what}，{moved}{day(due)}到期，请在那天关门以前还。"
-    return Wording(text, Short(f"请在{day(due)}以前还", Form.DUE, what, "请归还", due, place=station))
+    text = f"您在{station}借的{what}，{moved}{format_chinese_date(due)}到期，请在那天关门以前还。"
+    return MessageWording(
+        text,
+        ShortMessage(f"请在{format_chinese_date(due)}以前还", TemplateKind.DUE, what, "请归还", due, place=station),
+    )
 
 
 def _reminded(people: Iterable[int | None]) -> QuerySet[Loan]:
@@ -65,10 +75,10 @@ def _reminded(people: Iterable[int | None]) -> QuerySet[Loan]:
     return rows.select_related(*JOINS).order_by("pk")
 
 
-def _reword(messages: Sequence[Notification], now: datetime) -> dict[int, Wording | None]:
-    today = local_day(now)
+def _reword(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
+    today = to_local_date(now)
     out = _reminded(message.person_id for message in messages)
-    groups = _group(loan for loan in out if not is_closed(loan.station.facility, today))
+    groups = _group(loan for loan in out if not is_permanently_closed(loan.station.facility, today))
     found = {message.pk: groups.get((message.about, message.person_id)) for message in messages}
     return {key: _word(loans, today) if loans else None for key, loans in found.items()}
 
@@ -83,13 +93,15 @@ def _announce(loans: Sequence[Loan], now: datetime) -> None:
     for key, (first, *_more) in _group(loans).items():
         if first.person and key in groups:
             hearing.lapse_waiting(_waiting(first), now)
-            wording, link = _word(groups[key], local_day(now)), reverse("sharing:mine")
-            late = first.due_on < local_day(now)
-            until = None if late else end_of(first.due_on)
+            wording, link = _word(groups[key], to_local_date(now)), reverse("sharing:mine")
+            late = first.due_on < to_local_date(now)
+            until = None if late else end_of_day(first.due_on)
             notes.append(
-                personal.Note(first.person, key[0], wording.text, kind=DUE, short=wording.short, link=link, until=until)
+                personal.PersonalNote(
+                    first.person, key[0], wording.text, kind=DUE, short=wording.short, link=link, until=until
+                )
             )
-    personal.tell(notes, now=now)
+    personal.queue_personal_notes(notes, now=now)
 
 
 def withdraw(loan: Loan, now: datetime) -> None:
@@ -113,12 +125,12 @@ def _find_step(loan: Loan, today: date, open_days: OpenDays) -> int:
     first = open_days.calendar.subtract_working_days(loan.due_on, 1)  # so that there is a working day on which to ring
     if loan.item.is_book:
         first = min(first, loan.due_on - BOOK_NOTICE)
-    return Reminder.BEFORE if first <= today and loan.out_at and loan.out_at < midnight(today) else Reminder.NONE
+    return Reminder.BEFORE if first <= today and loan.out_at and loan.out_at < start_of_day(today) else Reminder.NONE
 
 
 def remind(now: datetime, open_days: OpenDays) -> None:
     """Remind borrowers shortly before the due day, on the day after it, and once more two weeks later."""
-    today = local_day(now)
+    today = to_local_date(now)
     behind = (
         Q(reminder__lt=Reminder.BEFORE, due_on__lte=today + LONGEST_BREAK)
         | Q(reminder__lt=Reminder.AFTER, due_on__lt=today)
@@ -162,7 +174,7 @@ def _list_misplaced(today: date, open_days: OpenDays) -> list[Loan]:
 def _find_open_days(loan: Loan, today: date, open_days: OpenDays) -> tuple[date | None, date]:
     facility, fetch_on = loan.station.facility, loan.fetch_on
     if loan.state != State.OUT and not loan.item.is_book:
-        first = local_day(span(loan)[0])
+        first = to_local_date(span(loan)[0])
         if fetch_on is None or not open_days.is_open_on(facility, fetch_on):
             fetch_on = open_days.find_last_open_day(facility, today, first) or fetch_on or first
     return fetch_on, open_days.find_next_open_day(facility, loan.due_on) or loan.due_on
@@ -170,7 +182,7 @@ def _find_open_days(loan: Loan, today: date, open_days: OpenDays) -> tuple[date 
 
 def list_moved_days(now: datetime) -> Iterator[calendar.MovedDay]:
     """Yield the due and collection days that `move_to_open_days` would change."""
-    today, open_days = local_day(now), OpenDays()
+    today, open_days = to_local_date(now), OpenDays()
     for loan in _list_misplaced(today, open_days):
         for was, becomes in zip((loan.fetch_on, loan.due_on), _find_open_days(loan, today, open_days), strict=True):
             if was and becomes and was != becomes:
@@ -179,7 +191,7 @@ def list_moved_days(now: datetime) -> Iterator[calendar.MovedDay]:
 
 def move_to_open_days(now: datetime, open_days: OpenDays) -> None:
     """Move due days later and collection days earlier after hours or holidays changed; tell the borrowers."""
-    today = local_day(now)
+    today = to_local_date(now)
     found = [(loan, *_find_open_days(loan, today, open_days)) for loan in _list_misplaced(today, open_days)]
     found = [(loan, fetch_on, due) for loan, fetch_on, due in found if (fetch_on, due) != (loan.fetch_on, loan.due_on)]
     if not found:
@@ -195,19 +207,19 @@ def move_to_open_days(now: datetime, open_days: OpenDays) -> None:
             can_fetch = loan.fetch_on is None or open_days.is_open_on(loan.station.facility, loan.fetch_on)
             if loan.state == State.READY and can_fetch:  # otherwise it is a setback
                 requests[loan.series].append(loan)
-        personal.tell([note for rows in requests.values() for note in _word_kept(rows)], now=now)
+        personal.queue_personal_notes([note for rows in requests.values() for note in _word_kept(rows)], now=now)
 
 
 def _move(loan: Loan, fetch_on: date | None, due: date, now: datetime) -> bool:
     """Store a loan's new collection and due days; return whether the borrower needs to be told."""
     if not _unchanged(loan).exists():
         return False
-    before = (loan.fetch_on or (fetch_on and local_day(span(loan)[0])), loan.due_on)
+    before = (loan.fetch_on or (fetch_on and to_local_date(span(loan)[0])), loan.due_on)
     if loan.state == State.OUT:
         withdraw(loan, now)
         loan.reminder = Reminder.MOVED
         if loan.ends_at and loan.item.kind != Kind.ROOM:
-            loan.ends_at = max(loan.ends_at, midnight(due))
+            loan.ends_at = max(loan.ends_at, start_of_day(due))
     elif loan.item.is_book:
         notices.outdated(loan, now)
     loan.fetch_on, loan.due_on = fetch_on, due
@@ -215,7 +227,7 @@ def _move(loan: Loan, fetch_on: date | None, due: date, now: datetime) -> bool:
     return before != (fetch_on, due)
 
 
-def _word_kept(rows: Sequence[Loan]) -> list[personal.Note]:
+def _word_kept(rows: Sequence[Loan]) -> list[personal.PersonalNote]:
     first, station = rows[0], rows[0].station.facility.name
     if first.person is None:
         return []
@@ -224,14 +236,15 @@ def _word_kept(rows: Sequence[Loan]) -> list[personal.Note]:
     else:
         fetch_on = first.fetch_on or first.due_on
         more = "以后几次也有改动，请看“我借的”。" if len(rows) > 1 else ""
-        days = f"{day(fetch_on)}来拿，{day(first.due_on)}还"
-        wording = Wording(
-            f"您在{station}约的“{first.item.title}”，请{days}。{more}", Short(days, title=first.item.title, note=more)
+        days = f"{format_chinese_date(fetch_on)}来拿，{format_chinese_date(first.due_on)}还"
+        wording = MessageWording(
+            f"您在{station}约的“{first.item.title}”，请{days}。{more}",
+            ShortMessage(days, title=first.item.title, note=more),
         )
-    until = end_of(rows[-1].due_on)
+    until = end_of_day(rows[-1].due_on)
     text = f"开门的日子有变。{wording.text}"
     return [
-        personal.Note(
+        personal.PersonalNote(
             first.person, notices.about(first), text, short=wording.short, link=reverse("sharing:mine"), until=until
         )
     ]
@@ -240,4 +253,4 @@ def _word_kept(rows: Sequence[Loan]) -> list[personal.Note]:
 def register() -> None:
     """Register the reminder for rewording on delivery, and the calendar's preview of loans it would move."""
     calendar.register_moved_day_source("sharing", list_moved_days)
-    kinds.register(kinds.Kind(DUE, reword=_reword))
+    kinds.register(kinds.NotificationKind(DUE, reword=_reword))

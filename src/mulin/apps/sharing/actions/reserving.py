@@ -19,17 +19,17 @@ from mulin.apps.sharing.queries.stations import VERB, keeps, terms
 from mulin.apps.sharing.rules.terms import QUARTER, kept_span, span, spare
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.groups.queries import runs
-from mulin.core.language import short_day
+from mulin.core.groups.queries import may_manage_group
+from mulin.core.language import format_short_date
 from mulin.core.people.life_events import fill_vacancy
 from mulin.core.people.models import Person
 from mulin.core.places import bookings
-from mulin.core.places.normal import tidy
+from mulin.core.places.normal import collapse_whitespace
 from mulin.core.places.open_days import OpenDays
-from mulin.core.places.queries import community_path
+from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency
-from mulin.core.records.days import ZONE, end_of, local_day, midnight
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import ZONE, end_of_day, start_of_day, to_local_date
+from mulin.core.refusals import Refusal, require
 
 State, Why = Loan.State, Loan.Why
 WEEK, FURTHEST, MOST_WEEKS = timedelta(days=7), timedelta(days=366), 52
@@ -47,16 +47,16 @@ class Wish:
 
     def list_spans(self, now: datetime) -> list[tuple[datetime, datetime]]:
         """Validate the requested period and return its start and end in each week."""
-        today = local_day(now)
-        need(self.first >= today, _("这一天已经过了，请核对日子。"))
-        need(max(self.first, self.last) <= today + FURTHEST, _("最远只能约到一年以后，请核对年份。"))
-        need(self.first <= self.last, _("结束比开始还早，请核对时间。"))
-        starts = datetime.combine(self.first, self.begins, ZONE) if self.begins else midnight(self.first)
-        ends = datetime.combine(self.last, self.ends, ZONE) if self.ends else end_of(self.last)
-        need(starts < ends, _("结束比开始还早，请核对时间。"))
-        need(ends > now, _("这个钟点已经过了，请核对时间。"))
-        need(1 <= self.weeks <= MOST_WEEKS, _("每周一次，最多连着约 52 周。"))
-        need(self.weeks == 1 or ends - starts < WEEK, _("每周一次的，一次要短于一周。"))
+        today = to_local_date(now)
+        require(self.first >= today, _("这一天已经过了，请核对日子。"))
+        require(max(self.first, self.last) <= today + FURTHEST, _("最远只能约到一年以后，请核对年份。"))
+        require(self.first <= self.last, _("结束比开始还早，请核对时间。"))
+        starts = datetime.combine(self.first, self.begins, ZONE) if self.begins else start_of_day(self.first)
+        ends = datetime.combine(self.last, self.ends, ZONE) if self.ends else end_of_day(self.last)
+        require(starts < ends, _("结束比开始还早，请核对时间。"))
+        require(ends > now, _("这个钟点已经过了，请核对时间。"))
+        require(1 <= self.weeks <= MOST_WEEKS, _("每周一次，最多连着约 52 周。"))
+        require(self.weeks == 1 or ends - starts < WEEK, _("每周一次的，一次要短于一周。"))
         return [(starts + week * WEEK, ends + week * WEEK) for week in range(self.weeks)]
 
 
@@ -72,19 +72,25 @@ def find_blocked(item: Item, wanted: list[Loan], live: list[Loan], now: datetime
         return [(loan, "") for loan in wanted if spare(stock, live, *kept_span(loan), now) <= 0]
     times = {bookings.Booking(item.facility_id, *span(loan)): loan for loan in wanted}
     with override("zh-hans"):
-        return [(times[one], bookings.said(other)[:200]) for one, other in bookings.clashes(list(times)).items()]
+        return [
+            (times[one], bookings.describe_booking(other)[:200])
+            for one, other in bookings.find_booking_conflicts(list(times)).items()
+        ]
 
 
 def _fit_to_open_days(loan: Loan, open_days: OpenDays, today: date, *, at_counter: bool) -> None:
     """Set collection to the last open day before the period, and return to the first open day after it."""
     if loan.item.kind == Kind.ROOM:
         return
-    facility, first = loan.station.facility, local_day(span(loan)[0])
+    facility, first = loan.station.facility, to_local_date(span(loan)[0])
     loan.fetch_on = open_days.find_last_open_day(facility, today, first) or (
         today if at_counter and first == today else None
     )
     if loan.fetch_on is None:
-        facts = {"station": loan.station, "day": short_day(open_days.find_next_open_day(facility, first) or first)}
+        facts = {
+            "station": loan.station,
+            "day": format_short_date(open_days.find_next_open_day(facility, first) or first),
+        }
         raise Refusal(_("%(station)s那以前不开门，最早%(day)s才能来拿。请改个日子。") % facts)
     loan.due_on = open_days.find_next_open_day(facility, loan.due_on) or loan.due_on
 
@@ -105,26 +111,26 @@ def reserve(
 
     Dates that are already taken are marked as missed at once, and count as such.
     """
-    station, today = item.station, local_day(now)
+    station, today = item.station, to_local_date(now)
     need_may_ask(person, station, by, now)
     keeper, spans = keeps(by, station, now), wish.list_spans(now)
-    need(
-        group is None or keeper or by.can(VERB, group.place_path) or runs(by, group, today),
+    require(
+        group is None or keeper or by.can(VERB, group.place_path) or may_manage_group(by, group, today),
         _("要在这个组织里任职，才能替它借。"),
     )
     with transaction.atomic():
-        if (earlier := idempotency.claim(key, now=now)) is not None:
+        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return list(Loan.objects.filter(series=earlier).order_by("starts_at"))
         item = lock(item.pk)
-        need(not item.is_book and loans.stock(item), _("这个现在不能借。"))
+        require(not item.is_book and loans.stock(item), _("这个现在不能借。"))
         closes = item.facility.ends_on if item.facility else None
-        need(closes is None or spans[-1][1] <= end_of(closes), str(notices.CLOSED))
+        require(closes is None or spans[-1][1] <= end_of_day(closes), str(notices.CLOSED))
         rule, live = terms(item, station, today), loans.live(item)
         young = rule.describe_age_objection(person.birth_year, today, person.birth_date)
-        need(not (young and item.kind == Kind.VEHICLE), young)
+        require(not (young and item.kind == Kind.VEHICLE), young)
         hers = {span(one) for one in live if one.person_id == person.pk}
         spans = [one for one in spans if one not in hers]
-        need(spans, _("这个时间已经约过了。"))
+        require(spans, _("这个时间已经约过了。"))
         open_ones = Loan.objects.filter(person=person, item__kind=item.kind, state__in=LIVE).values("series").distinct()
         reasons = (
             young,
@@ -132,13 +138,18 @@ def reserve(
             rule.describe_quantity_objection(open_ones.count()),
         )
         against = " ".join(filter(None, reasons))
-        need(not against or (keeper and anyway), against)
+        require(not against or (keeper and anyway), against)
         series, rows, open_days = uuid4(), [], OpenDays()
         for starts, ends in spans:
             loan = new_loan(item, person, station, now)
-            loan.series, loan.group, loan.words, loan.overruled = series, group, tidy(words), bool(against)
-            loan.starts_at, loan.ends_at, loan.due_on = starts, ends, local_day(ends - timedelta(seconds=1))
-            loan.to_path = community_path(group.place_path) if group else loan.to_path
+            loan.series, loan.group, loan.words, loan.overruled = (
+                series,
+                group,
+                collapse_whitespace(words),
+                bool(against),
+            )
+            loan.starts_at, loan.ends_at, loan.due_on = starts, ends, to_local_date(ends - timedelta(seconds=1))
+            loan.to_path = get_community_path(group.place_path) if group else loan.to_path
             _fit_to_open_days(loan, open_days, today, at_counter=keeper)
             rows.append(loan)
         for loan, said in find_blocked(item, rows, live, now):
@@ -149,7 +160,7 @@ def reserve(
         Loan.objects.bulk_create(rows)
         if group:
             fill_vacancy(name_borrower_vacancy(group.pk, item.pk))
-        idempotency.settle(key, str(series))
+        idempotency.store_form_token_result(key, str(series))
     return rows
 
 
@@ -166,11 +177,11 @@ def agree(*, loan: Loan, by: Viewer, now: datetime) -> Agreed:
     """Approve all open dates of a request; when stock is short, whoever had the item less often goes first."""
     with transaction.atomic():
         loan = take(loan, by, now)
-        need(not is_hers(loan.person, by), _("这是您自己要借的，请另一位管理的人或者社工来答复。"))
-        item, today, live = loan.item, local_day(now), loans.live(loan.item)
+        require(not is_hers(loan.person, by), _("这是您自己要借的，请另一位管理的人或者社工来答复。"))
+        item, today, live = loan.item, to_local_date(now), loans.live(loan.item)
         wanted = [one for one in live if one.series == loan.series and one.state == State.ASKED and not item.is_book]
         ahead_of_now = [one for one in wanted if span(one)[1] > now]
-        need(ahead_of_now or not wanted, _("要借的时间已经过了，不能再同意。"))
+        require(ahead_of_now or not wanted, _("要借的时间已经过了，不能再同意。"))
         wanted = ahead_of_now
         stock, had, done = loans.stock(item), loans.turns(item, today.year), Agreed([], [], [])
         for one, said in find_blocked(item, wanted, live, now):
@@ -208,12 +219,12 @@ def decline(*, loan: Loan, answer: str, by: Viewer, now: datetime) -> None:
     """Decline a request's open dates, or else revoke its approved ones, with a reason the borrower reads."""
     with transaction.atomic():
         loan = take(loan, by, now)
-        need(tidy(answer), _("请写一句为什么，本人会看到。"))
-        need(not loan.item.is_book, _("等书不用答复。"))
+        require(collapse_whitespace(answer), _("请写一句为什么，本人会看到。"))
+        require(not loan.item.is_book, _("等书不用答复。"))
         rows = list(_to_come(loan).filter(state=loan.state))
         need_no_rival(rows, by, now)
         for one in rows:
-            one.answer = tidy(answer)
+            one.answer = collapse_whitespace(answer)
             close(one, State.MISSED, now, Why.DECLINED)
         if rows:
             if not _to_come(loan).exists():
@@ -224,9 +235,9 @@ def decline(*, loan: Loan, answer: str, by: Viewer, now: datetime) -> None:
 def still_comes(*, loan: Loan, by: Viewer, now: datetime) -> date:
     """Keep a weekly reservation for another quarter; return the day by which it must be confirmed again."""
     with transaction.atomic():
-        loan, until = take(loan, by, now, hers_too=True), local_day(now) + QUARTER
+        loan, until = take(loan, by, now, hers_too=True), to_local_date(now) + QUARTER
         weekly = _to_come(loan).exclude(confirm_by=None)
         if weekly.filter(reminded=True).exists():
             notices.outdated(loan, now)
-        need(weekly.update(confirm_by=until, reminded=False, untold=False), _("后面没有约好的日子了，请重新约。"))
+        require(weekly.update(confirm_by=until, reminded=False, untold=False), _("后面没有约好的日子了，请重新约。"))
     return until

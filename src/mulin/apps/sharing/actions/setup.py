@@ -17,31 +17,31 @@ from mulin.apps.sharing.queries.stations import VERB, need_keeper
 from mulin.apps.sharing.rules import codes
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.places.acts import Acts, acts_of
+from mulin.core.places.acts import PlaceEntryWriter, write_place_entries
 from mulin.core.places.models import Facility
-from mulin.core.places.normal import tidy
-from mulin.core.places.permission import need_at
-from mulin.core.places.queries import community_path
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
-from mulin.core.refusals import need
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require
 
 KIND, TITLE, BEFORE_FIRST = "sharing", gettext_noop("借书借物"), 100
 
 
-def acting(path: str, *, by: Viewer, now: datetime) -> AbstractContextManager[Acts]:
+def acting(path: str, *, by: Viewer, now: datetime) -> AbstractContextManager[PlaceEntryWriter]:
     """Open a transaction that writes entries to the lending thread of the community containing `path`."""
-    return acts_of(community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True)
+    return write_place_entries(get_community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True)
 
 
 def open_station(*, facility: Facility, group: Group, by: Viewer, now: datetime) -> Station:
     """Let a group lend at a facility; for an existing station, hand it over to that group."""
-    need_at(by, VERB, facility.place_path)
+    require_permission_at(by, VERB, facility.place_path)
     with acting(facility.place_path, by=by, now=now) as acts:
         station = Station.objects.filter(facility=facility).first() or Station(
             uuid=facility.uuid,
             facility=facility,
-            place_path=community_path(facility.place_path),
+            place_path=get_community_path(facility.place_path),
             number=(Station.objects.aggregate(last=Max("number"))["last"] or BEFORE_FIRST) + 1,
         )
         if station.group_id != group.pk:
@@ -79,20 +79,20 @@ def set_rule(
     """Set a station's lending rule from a given day; `everywhere` sets it for the whole sub-district."""
     path = station.place_path.partition("/")[0] + "/" if everywhere else station.place_path
     if everywhere:
-        need_at(by, "rules.set", path)
+        require_permission_at(by, "rules.set", path)
     need_keeper(by, station, now)
-    need(not (everywhere and item), _("单件物品的规则只适用于本借用点。"))
-    need(starts_on >= local_day(now), _("新规则只能从今天或以后生效。"))
-    need(tidy(source), _("请写明按什么定的：哪条规定，或者谁决定的。"))
+    require(not (everywhere and item), _("单件物品的规则只适用于本借用点。"))
+    require(starts_on >= to_local_date(now), _("新规则只能从今天或以后生效。"))
+    require(collapse_whitespace(source), _("请写明按什么定的：哪条规定，或者谁决定的。"))
     figures = {"most": most, "days": days, "renewals": renewals, "least_age": least_age}
     with acting(path, by=by, now=now) as acts:
-        if idempotency.claim(key, now=now) is None:
+        if idempotency.claim_form_token(key, now=now) is None:
             rule = Rule.objects.create(
                 kind=item.kind if item else kind,
                 station=None if everywhere else station,
                 item=item,
                 starts_on=starts_on,
-                source=tidy(source),
+                source=collapse_whitespace(source),
                 set_by=by.ref,
                 **figures,
             )

@@ -16,7 +16,7 @@ from mulin.apps.sharing.queries import scanning, stock
 from mulin.apps.sharing.queries.stations import need_keeper
 from mulin.apps.sharing.rules import codes
 from mulin.core.gate import Viewer
-from mulin.core.refusals import Refusal, need
+from mulin.core.refusals import Refusal, require
 
 ASTRAY = (Copy.State.LOST, Copy.State.TRAVELLING)
 
@@ -66,7 +66,7 @@ def finish(*, station: Station, by: Viewer, now: datetime, write_off: bool = Fal
         missing = stock.missing(stocktake).order_by()
         stocktake.seen, stocktake.missing = stocktake.sightings.exclude(copy=None).count(), missing.count()
         if write_off:
-            need(stocktake.missing <= stocktake.seen, _("没扫到的比扫到的还多，像是还没有盘完，不能都记为丢了。"))
+            require(stocktake.missing <= stocktake.seen, _("没扫到的比扫到的还多，像是还没有盘完，不能都记为丢了。"))
             items = list(missing.values_list("item", flat=True))
             Copy.objects.filter(pk__in=missing.values("pk")).update(state=Copy.State.LOST, box=None)
             serve_all(items, now)

@@ -18,14 +18,14 @@ from mulin.apps.sharing.queries import loans
 from mulin.apps.sharing.queries.catalogue import GONE
 from mulin.apps.sharing.queries.stations import VERB, keeps, terms
 from mulin.apps.sharing.rules.terms import WAITS
-from mulin.core.events import BringingCalledOff, BringingWanted, publish
+from mulin.core.events import BringingCalledOff, BringingWanted, publish_event
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications import watching
 from mulin.core.people.models import Person
-from mulin.core.places.open_days import is_closed
-from mulin.core.places.queries import community_path
-from mulin.core.records.days import local_day
-from mulin.core.refusals import need
+from mulin.core.places.open_days import is_permanently_closed
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require
 
 State = Loan.State
 WATCH = "sharing.setback"
@@ -57,20 +57,20 @@ def new_loan(item: Item, person: Person, station: Station, now: datetime) -> Loa
         person=person,
         station=station,
         from_path=station.place_path,
-        to_path=community_path(person.place_path),
+        to_path=get_community_path(person.place_path),
         state=State.ASKED,
         asked_at=now,
-        due_on=local_day(now) + WAITS,
+        due_on=to_local_date(now) + WAITS,
     )
 
 
 def need_may_ask(person: Person, station: Station, by: Viewer, now: datetime) -> None:
     """Refuse unless the borrower lives here, the station is in use, and the actor is she, her worker or a keeper."""
     may = is_hers(person, by) or by.can(VERB, person.place_path) or keeps(by, station, now)
-    need(may, _("替别处的居民借，只能借您管的借用点的。"))
-    need(person.left_on is None, _("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
-    need(
-        not is_closed(station.facility, local_day(now)),
+    require(may, _("替别处的居民借，只能借您管的借用点的。"))
+    require(person.left_on is None, _("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
+    require(
+        not is_permanently_closed(station.facility, to_local_date(now)),
         _("%(station)s已经停用了，请到别的借用点借。") % {"station": station},
     )
 
@@ -78,7 +78,7 @@ def need_may_ask(person: Person, station: Station, by: Viewer, now: datetime) ->
 def recheck(item: Item, now: datetime) -> None:
     """Check at once whether the reservations of a locked item can still be honoured."""
     if item.loans.filter(state__in=WAITING).exists():
-        watching.check(now=now, only=WATCH, on=item)
+        watching.check_arrangements(now=now, only=WATCH, on=item)
 
 
 def ask(*, item: Item, person: Person, station: Station, by: Viewer, now: datetime, to_door: bool = False) -> Loan:
@@ -87,17 +87,17 @@ def ask(*, item: Item, person: Person, station: Station, by: Viewer, now: dateti
     with transaction.atomic():
         item = lock(item.pk)
         there = Copy.objects.filter(item=item, station=station).exclude(state__in=GONE)
-        need(item.is_book and there.exists(), _("这个借用点没有这本书。"))
+        require(item.is_book and there.exists(), _("这个借用点没有这本书。"))
         hers = list(Loan.objects.filter(person=person, item__kind=Kind.BOOK, state__in=(State.ASKED, *HOLDING)))
         loan = next((one for one in hers if one.item_id == item.pk), None)
         if loan is None:
-            rule = terms(item, station, local_day(now))
-            against = rule.describe_age_objection(person.birth_year, local_day(now), person.birth_date)
+            rule = terms(item, station, to_local_date(now))
+            against = rule.describe_age_objection(person.birth_year, to_local_date(now), person.birth_date)
             if not against and not keeps(by, station, now):
                 against = rule.describe_quantity_objection(sum(one.state in WAITING for one in hers))
-            need(not against, against)
+            require(not against, against)
             loan = new_loan(item, person, station, now)
-        need(loan.state != State.OUT, _("这本书已经借着了。"))
+        require(loan.state != State.OUT, _("这本书已经借着了。"))
         if to_door and not loan.to_door:
             loan.to_door = True
             if loan.state == State.READY:
@@ -127,7 +127,7 @@ def serve(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> None:
         if loan.copy_id and free.get(loan.copy_id) == loan.station_id:
             del free[loan.copy_id]
         else:
-            loan.state, loan.copy, loan.due_on = State.ASKED, None, local_day(now) + WAITS
+            loan.state, loan.copy, loan.due_on = State.ASKED, None, to_local_date(now) + WAITS
             loan.untold = False
             loan.save()
             notices.outdated(loan, now)
@@ -158,7 +158,7 @@ def serve_all(items: Iterable[int], now: datetime) -> None:
 
 def _bring(loan: Loan, now: datetime, *, back: bool = False) -> None:
     if loan.person:
-        publish(BringingWanted(str(loan.person.uuid), loan.station.facility.name, back, now))
+        publish_event(BringingWanted(str(loan.person.uuid), loan.station.facility.name, back, now))
 
 
 def _call_off_bringing(loan: Loan, now: datetime) -> None:
@@ -166,15 +166,15 @@ def _call_off_bringing(loan: Loan, now: datetime) -> None:
     if not loan.to_door or loan.person is None:
         return
     if not Loan.objects.filter(person=loan.person, station=loan.station_id, to_door=True, state__in=HOLDING).exists():
-        publish(BringingCalledOff(str(loan.person.uuid), loan.station.facility.name, now))
+        publish_event(BringingCalledOff(str(loan.person.uuid), loan.station.facility.name, now))
 
 
 def fetch(*, loan: Loan, by: Viewer, now: datetime) -> None:
     """Ask for a neighbour to collect a borrowed book from the borrower's home."""
     with transaction.atomic():
         loan = take(loan, by, now, hers_too=True)
-        need(loan.state == State.OUT and loan.item.is_book, _("这本书现在没有借出去。"))
-        need(loan.person and not loan.person.left_on, _("借的人已经不在这里住了。"))
+        require(loan.state == State.OUT and loan.item.is_book, _("这本书现在没有借出去。"))
+        require(loan.person and not loan.person.left_on, _("借的人已经不在这里住了。"))
         loan.to_door = True
         loan.save(update_fields=["to_door"])
         _bring(loan, now, back=True)
@@ -190,7 +190,7 @@ def close(loan: Loan, state: str, now: datetime, why: str = "") -> None:
 def need_no_rival(rows: list[Loan], by: Viewer, now: datetime) -> None:
     """Refuse if the keeper who ends these dates of somebody's request has requested one of them too."""
     own = [one for one in loans.live(rows[0].item) if is_hers(one.person, by)] if rows else []
-    need(not any(loans.rivals(one, own, now) for one in rows), _("您自己也要借这一天，请别人来答复。"))
+    require(not any(loans.rivals(one, own, now) for one in rows), _("您自己也要借这一天，请别人来答复。"))
 
 
 def give_up(*, loan: Loan, by: Viewer, now: datetime, whole: bool = False) -> None:

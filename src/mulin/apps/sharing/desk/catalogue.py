@@ -30,12 +30,12 @@ from mulin.apps.sharing.rules.classes import CLASSES
 from mulin.core import gate
 from mulin.core.exports import NOBODY
 from mulin.core.fields import TokenField
-from mulin.core.notifications.setback_desk import watch_action
-from mulin.core.pages import Request, page
+from mulin.core.notifications.setback_desk import add_dependency_check
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places import bookings
-from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal, need
-from mulin.core.submit import status, submit
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal, require
+from mulin.core.submit import get_form_status_code, refusal_as_form_error
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -48,7 +48,7 @@ from mulin.core.workbench import (
     Record,
     SearchFilter,
     TimelineItem,
-    choose_layout,
+    choose_base_template,
     serve_list,
     serve_record,
 )
@@ -86,14 +86,14 @@ def _scanned(request: Request, station: Station, form: ScanForm, now: datetime) 
         messages.info(request, _("有几种书用这个书号，请照书把书名写全。"))
         return vars(facts_of(known[0]))
     if text and not isbn:
-        need(not scanning.card_holder(text), _("这是一张邻里卡。借书请到“借还登记”。"))
+        require(not scanning.card_holder(text), _("这是一张邻里卡。借书请到“借还登记”。"))
         if found := scanning.copies(text, station):
             raise Refusal(_("这是%(thing)s的条码，已经登记过了。") % {"thing": found[0].item})
         messages.warning(request, _("“%(text)s”不是书号，或者最后一位对不上。请照书填下面几项。") % {"text": text[:40]})
     return {"isbn": isbn}
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def add(request: Request, uuid: UUID) -> HttpResponse:
     """Add a copy by scanning its ISBN, or by the form for a book (`?what=book`) or a thing (`?what=thing`)."""
     viewer, now, what = request.viewer, timezone.now(), request.GET.get("what", "")
@@ -101,11 +101,13 @@ def add(request: Request, uuid: UUID) -> HttpResponse:
     form: ScanForm | ItemForm
     if what in ("book", "thing"):
         rooms = (
-            None if what == "book" else bookings.rooms(local_day(now)).filter(place_path__startswith=station.place_path)
+            None
+            if what == "book"
+            else bookings.list_bookable_rooms(to_local_date(now)).filter(place_path__startswith=station.place_path)
         )
         form = ItemForm(*sent, book=what == "book", rooms=rooms, new=True)
         if form.is_valid():
-            with submit(form, files="picture"):
+            with refusal_as_form_error(form, files="picture"):
                 more = {
                     name: form.cleaned_data[name]
                     for name in ("barcode", "count", "picture", "key")
@@ -119,22 +121,24 @@ def add(request: Request, uuid: UUID) -> HttpResponse:
         what, form = "", ScanForm(*sent, label=_("扫书背面的书号（ISBN）"))
         form.fields["key"] = TokenField(required=False)
         if form.is_valid():
-            with submit(form):
+            with refusal_as_form_error(form):
                 initial = _scanned(request, station, form, now)
                 if initial is None:
                     return redirect("sharing:add", uuid)
                 context = {"form": ItemForm(book=True, new=True, initial=initial), "what": "book"}
                 return render(request, "sharing/add.html", {"station": station, "classes": CLASSES, **context})
-    latest = gate.visible(Copy.objects.filter(home=station), viewer, "list").select_related("item").order_by("-pk")
+    latest = (
+        gate.filter_visible(Copy.objects.filter(home=station), viewer, "list").select_related("item").order_by("-pk")
+    )
     context = {"form": form, "what": what, "latest": latest[:LATEST], "classes": CLASSES}
     context |= {"station": station}
     context["may_import"] = viewer.can(stations.VERB, station.place_path)
-    return render(request, "sharing/add.html", context, status=status(request))
+    return render(request, "sharing/add.html", context, status=get_form_status_code(request))
 
 
 def _list_history(request: Request, item: Item, copies: list[Copy]) -> list[TimelineItem]:
     items = [TimelineItem(copy.added_at, _("入库"), text=copy.barcode, icon="plus") for copy in copies]
-    lent = gate.visible(item.loans.filter(copy__in=copies, out_at__isnull=False), request.viewer, "desk")
+    lent = gate.filter_visible(item.loans.filter(copy__in=copies, out_at__isnull=False), request.viewer, "desk")
     for loan in lent.select_related("item", "copy").order_by("-out_at")[:HISTORY]:
         href, code = reverse("sharing:loan", args=[loan.uuid]), loan.copy.barcode if loan.copy else ""
         items.append(TimelineItem(loan.out_at, _("借出"), text=code, href=href, icon="log-out"))
@@ -157,14 +161,14 @@ def _change_copy(request: Request, item: Item, form: CopyForm) -> str:
     return request.path
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def edit(request: Request, uuid: UUID) -> HttpResponse:
     """Show and edit an item with its copies at the viewer's stations."""
     viewer, now = request.viewer, timezone.now()
-    item = gate.get(Item.objects.select_related("facility"), viewer, "read", uuid=uuid)
+    item = gate.get_visible_or_404(Item.objects.select_related("facility"), viewer, "read", uuid=uuid)
     hers = (
         catalogue.copies([item])
-        .filter(home__in=stations.kept_by(viewer, local_day(now)).values("pk"))
+        .filter(home__in=stations.kept_by(viewer, to_local_date(now)).values("pk"))
         .select_related("item", "home__facility")
     )
     copies = list(hers)
@@ -185,7 +189,7 @@ def edit(request: Request, uuid: UUID) -> HttpResponse:
         title=item.title,
         url=request.path,
         parent=Link(_("馆藏清单"), reverse("sharing:stock", args=[station.uuid])),
-        layout=choose_layout(viewer),
+        layout=choose_base_template(viewer),
         template="sharing/edit.html",
         facts="sharing/item_facts.html",
         context=lambda: {
@@ -214,7 +218,7 @@ def edit(request: Request, uuid: UUID) -> HttpResponse:
             icon="wrench",
         ),
     }
-    actions["copy"] = watch_action(request, actions["copy"], item)
+    actions["copy"] = add_dependency_check(request, actions["copy"], item)
     links = [
         link_sheet(_("打印标签"), station, "labels", like=copies[0].barcode),
         Link(_("预览公开页面"), reverse("sharing:item", args=[uuid]), "eye"),
@@ -229,17 +233,19 @@ def _build_copy_state(copy: Any) -> Cell:
     return Cell(COPY_STATES[copy.state], style="state state--done" if copy.state == Copy.State.KEPT else "state")
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def list_stock(request: Request, uuid: UUID) -> HttpResponse:
     """List the copies that belong to a station, the newest first."""
     viewer, now = request.viewer, timezone.now()
     station = stations.kept(viewer, uuid, now)
     until = Loan.objects.filter(copy=OuterRef("pk"), state=Loan.State.OUT).values("due_on")[:1]
-    rows = gate.visible(Copy.objects.filter(home=station), viewer, "list").select_related("item", "station__facility")
+    rows = gate.filter_visible(Copy.objects.filter(home=station), viewer, "list").select_related(
+        "item", "station__facility"
+    )
     labels = Action(
         _("打印标签"),
         lambda form: link_sheet("", station, "labels", **form.cleaned_data).href,
-        partial(LabelsForm, initial={"since": local_day(now)}),
+        partial(LabelsForm, initial={"since": to_local_date(now)}),
         note=_("生成条码和书脊标签的 PDF。"),
         success="",
         icon="qr-code",
@@ -247,7 +253,7 @@ def list_stock(request: Request, uuid: UUID) -> HttpResponse:
     listing = Listing(
         title=gettext_lazy("馆藏清单"),
         parent=link_counter(station),
-        layout=choose_layout(viewer),
+        layout=choose_base_template(viewer),
         rows=rows.annotate(until=Subquery(until)).order_by("-pk"),
         filters=[
             SearchFilter(
@@ -269,7 +275,7 @@ def list_stock(request: Request, uuid: UUID) -> HttpResponse:
             Column(gettext_lazy("索书号"), "item__call_number", sort="item__shelf"),
             Column(gettext_lazy("所在借用点"), lambda copy: str(copy.station)),
             Column(gettext_lazy("状态"), _build_copy_state),
-            Column(gettext_lazy("入库日期"), lambda copy: local_day(copy.added_at), sort="added_at"),
+            Column(gettext_lazy("入库日期"), lambda copy: to_local_date(copy.added_at), sort="added_at"),
         ],
         export=Export(NOBODY),
         actions={"labels": labels},

@@ -23,13 +23,13 @@ from mulin.apps.sharing.desk.loan_list import build_state_cell
 from mulin.apps.sharing.forms import ScanForm
 from mulin.apps.sharing.models import LIVE, Box, Copy, Kind, Loan, Station
 from mulin.apps.sharing.queries import loans, scanning, stations
-from mulin.core.language import short_day
-from mulin.core.pages import Request, page
+from mulin.core.language import format_short_date
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
-from mulin.core.submit import status
-from mulin.core.typed import as_uuid
+from mulin.core.submit import get_form_status_code
+from mulin.core.typed import parse_uuid
 from mulin.core.workbench import build_due_cell
 
 AT_THE_COUNTER = timedelta(minutes=3)
@@ -98,10 +98,10 @@ class Counter:
             messages.warning(self.request, _("%(thing)s刚刚借给别人了。%(name)s已经排上队，有了就留着。") % facts)
         elif lent.again:
             said = _("%(thing)s本来就在%(name)s名下，借到%(day)s。是来还的话，先按回车，再扫一次。")
-            messages.warning(self.request, said % (facts | {"day": short_day(lent.loan.due_on)}))
+            messages.warning(self.request, said % (facts | {"day": format_short_date(lent.loan.due_on)}))
         else:
             said = _("借出：%(thing)s，%(name)s，%(day)s以前还。")
-            messages.success(self.request, said % (facts | {"day": short_day(lent.loan.due_on)}))
+            messages.success(self.request, said % (facts | {"day": format_short_date(lent.loan.due_on)}))
 
     def _return_copy(self, copy: Copy) -> None:
         back = lending.take_back(copy=copy, station=self.station, by=self.request.viewer, now=self.now)
@@ -142,7 +142,7 @@ class Counter:
     def process_scans(self, scans: list[str]) -> None:
         """Process scans in order until one needs an answer; an empty submission dismisses the reader."""
         sent = self.request.POST
-        if chosen := as_uuid(sent.get("copy", "")):
+        if chosen := parse_uuid(sent.get("copy", "")):
             copy = Copy.objects.select_related("item").filter(uuid=chosen).first()
             if copy is None:
                 raise Http404
@@ -171,11 +171,11 @@ def box_said(box: Box, count: int) -> str:
     return _("书箱在这里了：%(count)s 本，都可以借。") % facts
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def line(request: Request) -> HttpResponse:
     """Show the lending counter, where one field takes cards, names, copies and boxes, and what is pending."""
     viewer, now = request.viewer, timezone.now()
-    kept = list(stations.kept_by(viewer, local_day(now)))
+    kept = list(stations.kept_by(viewer, to_local_date(now)))
     if not kept and viewer.can_somewhere(stations.VERB):
         return redirect("sharing:open")
     station = next((one for one in kept if request.GET.get("at", str(one.uuid)) == str(one.uuid)), None)
@@ -201,13 +201,13 @@ def line(request: Request) -> HttpResponse:
         "form": ScanForm(),  # always empty, or the next scan would be added to the last
         "wrong": wrong,
         "hers": [
-            (loan, build_state_cell(loan), build_due_cell(loan.due_on, local_day(now)))
+            (loan, build_state_cell(loan), build_due_cell(loan.due_on, to_local_date(now)))
             for loan, _times in loans.firsts(hers.order_by("-out_at", "due_on") if counter.reader else [])
         ],
-        "look": as_uuid(request.GET.get("look", "")),
-        "piles": [] if counter.reader else loans.counted(station, local_day(now)),
+        "look": parse_uuid(request.GET.get("look", "")),
+        "piles": [] if counter.reader else loans.counted(station, to_local_date(now)),
         "boxes": []
         if counter.reader
         else Box.objects.filter(target=station, sent_at__isnull=False).select_related("station__facility"),
     }
-    return render(request, "sharing/line.html", context, status=status(request))
+    return render(request, "sharing/line.html", context, status=get_form_status_code(request))

@@ -20,11 +20,11 @@ from mulin.apps.sharing.models import Kind, Loan
 from mulin.apps.sharing.queries import loans, stations
 from mulin.core import gate
 from mulin.core.exports import Disclosure
-from mulin.core.language import short_day
-from mulin.core.pages import Request, page
+from mulin.core.language import format_short_date
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.calling import build_call_cell
-from mulin.core.records.days import local_day
-from mulin.core.refusals import attempt
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import catch_refusal
 from mulin.core.workbench import (
     Action,
     BulkAction,
@@ -34,10 +34,10 @@ from mulin.core.workbench import (
     DateFilter,
     Export,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
     build_due_cell,
-    choose_layout,
+    choose_base_template,
     serve_list,
 )
 from mulin.core.workbench.action_pages import Text
@@ -88,10 +88,10 @@ def _build_borrower_cell(row: LoanRow) -> Cell:
 def _build_renewal(request: Request, rows: list[LoanRow]) -> Action:
     def renew(_form: object) -> None:
         for loan in (row.loan for row in rows):
-            with attempt() as tried:
+            with catch_refusal() as tried:
                 due = lending.renew(loan=loan, by=request.viewer, now=timezone.now()).due_on
                 messages.success(
-                    request, _("%(thing)s现在可以借到%(day)s。") % {"thing": loan.item, "day": short_day(due)}
+                    request, _("%(thing)s现在可以借到%(day)s。") % {"thing": loan.item, "day": format_short_date(due)}
                 )
             if tried.refusal:
                 messages.warning(request, _("%(name)s：%(why)s") % {"name": loan.item, "why": tried.why})
@@ -99,14 +99,14 @@ def _build_renewal(request: Request, rows: list[LoanRow]) -> Action:
     return Action(_("批量续借"), renew, success="", note=_("逐件按借用规则续借，不能续借的会说明原因。"))
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def list_loans(request: Request, uuid: UUID) -> HttpResponse:
     """List a station's loans at one stage, the earliest due first."""
     viewer, now = request.viewer, timezone.now()
-    station, today = stations.kept(viewer, uuid, now), local_day(now)
+    station, today = stations.kept(viewer, uuid, now), to_local_date(now)
     piles = loans.piles(today)
     name = request.GET["pile"] if request.GET.get("pile") in piles else "out"
-    rows = gate.visible(Loan.objects.filter(piles[name][1], station=station), viewer, "desk")
+    rows = gate.filter_visible(Loan.objects.filter(piles[name][1], station=station), viewer, "desk")
     rows = rows.select_related("item", "copy", "person", "group").order_by("due_on", "asked_at", "pk")
     columns = [
         Column(gettext_lazy("图书或物品"), _build_item_cell, sort="loan__item__title"),
@@ -124,10 +124,10 @@ def list_loans(request: Request, uuid: UUID) -> HttpResponse:
     listing = Listing(
         title=gettext_lazy("借用记录"),
         parent=link_counter(station),
-        layout=choose_layout(viewer),
+        layout=choose_base_template(viewer),
         rows=[LoanRow(*pair) for pair in loans.firsts(rows)],
         views=[
-            ListView(title, "?" if code == name and "pile" not in request.GET else f"?pile={code}", count)
+            ListTab(title, "?" if code == name and "pile" not in request.GET else f"?pile={code}", count)
             for code, title, count in loans.counted(station, today)
         ],
         filters=[

@@ -22,22 +22,22 @@ from mulin.apps.sharing.models import WAITING, Copy, Kind, Loan
 from mulin.apps.sharing.queries import loans, scanning
 from mulin.apps.sharing.rules.terms import span
 from mulin.core import gate, storage
-from mulin.core.exports import Disclosure, as_download, uuids_in
-from mulin.core.language import short_day
-from mulin.core.notifications.setback_desk import watch_action
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import community_title
-from mulin.core.records.days import local_day
+from mulin.core.exports import Disclosure, iter_column_uuids, mark_as_download
+from mulin.core.language import format_short_date
+from mulin.core.notifications.setback_desk import add_dependency_check
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import get_community_title
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
-from mulin.core.submit import press
-from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_cell, choose_layout, serve_record
+from mulin.core.submit import refusal_as_message
+from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_cell, choose_base_template, serve_record
 
 State = Loan.State
 NEXT_STEPS: dict[str, str] = {State.ASKED: "agree", State.READY: "hand", State.OUT: "look"}
 
 
 def _days(rows: list[Loan]) -> dict[str, str]:
-    return {"days": _("、").join(short_day(local_day(span(loan)[0])) for loan in rows)}
+    return {"days": _("、").join(format_short_date(to_local_date(span(loan)[0])) for loan in rows)}
 
 
 def _agree(request: Request, loan: Loan, now: datetime) -> None:
@@ -53,11 +53,11 @@ def _agree(request: Request, loan: Loan, now: datetime) -> None:
 def _act(request: Request, loan: Loan, now: datetime) -> None:
     """Carry out a button pressed on the borrower's own page: renew, collect, cancel or confirm."""
     how: dict[str, Any] = {"loan": loan, "by": request.viewer, "now": now}
-    with press(request):
+    with refusal_as_message(request):
         match request.POST.get("do"):
             case "renew" | "renew_anyway" as do:
                 due = lending.renew(anyway=do == "renew_anyway", **how).due_on
-                said = _("可以借到%(day)s。") % {"day": short_day(due)}
+                said = _("可以借到%(day)s。") % {"day": format_short_date(due)}
             case "fetch":
                 waiting.fetch(**how)
                 said = _("记下了。社区找一位邻居上门来取。")
@@ -65,7 +65,7 @@ def _act(request: Request, loan: Loan, now: datetime) -> None:
                 waiting.give_up(whole=do == "give_up_all", **how)
                 said = _("取消了。")
             case "confirm":
-                said = _("好的。%(day)s以前请再说一声。") % {"day": short_day(reserving.still_comes(**how))}
+                said = _("好的。%(day)s以前请再说一声。") % {"day": format_short_date(reserving.still_comes(**how))}
             case _:
                 raise Refusal(_("请选要做什么。"))
         messages.success(request, said)
@@ -78,7 +78,7 @@ def _rivals(loan: Loan, now: datetime) -> list[tuple[Loan, int]]:
     live = loans.live(loan.item)
     asked = [one for one in live if one.series == loan.series and one.state == State.ASKED]
     others = {other.series: other for one in reversed(asked) for other in loans.rivals(one, live, now)}
-    had = loans.turns(loan.item, local_day(now).year) if others else loans.Turns()
+    had = loans.turns(loan.item, to_local_date(now).year) if others else loans.Turns()
     ranked = sorted([loan, *others.values()], key=lambda one: loans.precedence(one, had))
     return [(one, had[one.taker]) for one in ranked] if others else []
 
@@ -119,7 +119,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
     waits, dated, behalf = loan.state in WAITING, not loan.item.is_book, _("代借用人办理")
 
     def confirm(_form: object) -> None:
-        day = short_day(reserving.still_comes(**how))
+        day = format_short_date(reserving.still_comes(**how))
         messages.success(request, _("已确认，下次确认不晚于%(day)s。") % {"day": day})
 
     return {
@@ -181,7 +181,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
     out = loan.state == State.OUT
 
     def renew(*, anyway: bool) -> None:
-        day = short_day(lending.renew(anyway=anyway, **how).due_on)
+        day = format_short_date(lending.renew(anyway=anyway, **how).due_on)
         messages.success(request, _("%(thing)s现在可以借到%(day)s。") % {"thing": loan.item, "day": day})
 
     return {
@@ -222,11 +222,13 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
     }
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def one(request: Request, uuid: UUID) -> HttpResponse:
     """Show one loan with the keeper's next actions; the borrower's own buttons also post here."""
     viewer, now, hers = request.viewer, timezone.now(), "own" in request.POST
-    loan = gate.get(Loan.objects.select_related(*loans.JOINS), viewer, "own" if hers else "desk", uuid=uuid)
+    loan = gate.get_visible_or_404(
+        Loan.objects.select_related(*loans.JOINS), viewer, "own" if hers else "desk", uuid=uuid
+    )
     if hers:
         _act(request, loan, now)
         return redirect("sharing:mine")
@@ -238,7 +240,7 @@ def one(request: Request, uuid: UUID) -> HttpResponse:
     actions = _build_request_actions(request, loan, now, weekly=len(series) > 1) | _build_loan_actions(
         request, loan, now
     )
-    actions |= {name: watch_action(request, actions[name], loan.item) for name in ("renew", "lose", "look")}
+    actions |= {name: add_dependency_check(request, actions[name], loan.item) for name in ("renew", "lose", "look")}
     if (name := request.POST.get("do", "")) in {"hand", "decline", "look"} and not actions[
         name
     ].offered:  # pressed twice
@@ -247,15 +249,15 @@ def one(request: Request, uuid: UUID) -> HttpResponse:
         title=loan.item.title,
         url=request.path,
         parent=Link(_("借用记录"), reverse("sharing:loans", args=[loan.station.uuid])),
-        layout=choose_layout(viewer),
+        layout=choose_base_template(viewer),
         template="sharing/loan.html",
         facts="sharing/loan_facts.html",
         dated=loan,
         context=lambda: {
             "loan": loan,
             "state": build_state_cell(loan),
-            "due": None if loan.closed_at else build_due_cell(loan.due_on, local_day(now)),
-            "home": community_title(loan.to_path),
+            "due": None if loan.closed_at else build_due_cell(loan.due_on, to_local_date(now)),
+            "home": get_community_title(loan.to_path),
             "series": [(one, build_state_cell(one)) for one in series],
             "rivals": _rivals(loan, now),
             "stranded": _stranded(loan),
@@ -267,15 +269,15 @@ def one(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, record, actions, next_step=next_step, links=links)
 
 
-@page(signed_in=True)
+@declare_page_access(signed_in=True)
 def photo(request: Request, uuid: UUID) -> HttpResponse:
     """Serve the photo taken when an item was returned, to the station's keepers."""
-    file = gate.get(Loan.objects.select_related("photo"), request.viewer, "desk", uuid=uuid).photo
-    if file is None or (data := storage.read(file.path)) is None:
+    file = gate.get_visible_or_404(Loan.objects.select_related("photo"), request.viewer, "desk", uuid=uuid).photo
+    if file is None or (data := storage.read_file(file.path)) is None:
         raise Http404
     response = HttpResponse(data, content_type=file.content_type)
     if file.width is None:
-        borrower = uuids_in(Loan.objects.filter(uuid=uuid), "person__uuid")
+        borrower = iter_column_uuids(Loan.objects.filter(uuid=uuid), "person__uuid")
         discloses = Disclosure(borrower, "loans", gettext_noop("下载交来的文件"))
-        as_download(response, f"{file.uuid}.pdf", discloses=discloses)
+        mark_as_download(response, f"{file.uuid}.pdf", discloses=discloses)
     return response

@@ -22,26 +22,26 @@ from mulin.apps.sharing.models import WAITING, Box, Copy, Item, Station, Stockta
 from mulin.apps.sharing.queries import scanning, stations, stock
 from mulin.core import gate
 from mulin.core.exports import NOBODY
-from mulin.core.notifications.setback_desk import watch_action
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
-from mulin.core.submit import status, submit
+from mulin.core.notifications.setback_desk import add_dependency_check
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
+from mulin.core.submit import get_form_status_code, refusal_as_form_error
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Cell,
     Column,
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
-    Subject,
-    choose_layout,
+    choose_base_template,
     serve_action,
     serve_list,
     serve_record,
 )
-from mulin.core.workbench.action_pages import requested_action
+from mulin.core.workbench.action_pages import get_requested_action
 
 SHOWN = 30
 JOINS = ("station__facility", "target__facility")
@@ -55,7 +55,7 @@ def _build_box_state(box: Box) -> Cell:
     )
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def box_list(request: Request, uuid: UUID) -> HttpResponse:
     """List the book boxes that are at a station, have left it or are coming to it."""
     viewer, now = request.viewer, timezone.now()
@@ -63,7 +63,7 @@ def box_list(request: Request, uuid: UUID) -> HttpResponse:
 
     def build_form(*sent: Any) -> BoxForm:
         form = BoxForm(*sent)
-        form.set_queryset("target", stations.serving(local_day(now)).exclude(pk=station.pk))
+        form.set_queryset("target", stations.serving(to_local_date(now)).exclude(pk=station.pk))
         return form
 
     new = Action(
@@ -75,15 +75,15 @@ def box_list(request: Request, uuid: UUID) -> HttpResponse:
         note=_("装好以后，在“借还登记”扫箱码即发出；对方再扫一次即签收。"),
         icon="plus",
     )
-    rows = gate.visible(Box.objects.filter(Q(station=station) | Q(target=station)), viewer, "list")
+    rows = gate.filter_visible(Box.objects.filter(Q(station=station) | Q(target=station)), viewer, "list")
     coming = Q(target=station, sent_at__isnull=False)
     shown = rows.filter(coming) if request.GET.get("view") == "coming" else rows
     listing = Listing(
         title=gettext_lazy("流动书箱"),
         parent=link_counter(station),
-        layout=choose_layout(viewer),
+        layout=choose_base_template(viewer),
         rows=shown.select_related(*JOINS).annotate(count=Count("copies")).order_by("-pk"),
-        views=[ListView(_("全部")), ListView(_("待签收"), "?view=coming", rows.filter(coming).count())],
+        views=[ListTab(_("全部")), ListTab(_("待签收"), "?view=coming", rows.filter(coming).count())],
         columns=[
             Column(
                 gettext_lazy("箱码"),
@@ -115,12 +115,12 @@ def _pack(request: Request, box: Box, form: ShelfForm, *, out: bool) -> None:
         messages.warning(request, _("没有装进去（不是这里架上的书，或者给读者留着）：%(names)s") % {"names": names})
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def box(request: Request, uuid: UUID) -> HttpResponse:
     """Show one book box to the keepers of its sending and receiving stations."""
     viewer, now = request.viewer, timezone.now()
-    row = gate.get(Box.objects.select_related(*JOINS), viewer, "read", uuid=uuid)
-    ends = [one for one in stations.kept_by(viewer, local_day(now)) if one in (row.station, row.target)]
+    row = gate.get_visible_or_404(Box.objects.select_related(*JOINS), viewer, "read", uuid=uuid)
+    ends = [one for one in stations.kept_by(viewer, to_local_date(now)) if one in (row.station, row.target)]
     if not ends:
         raise Http404
     own_end = row.target if row.sent_at else row.station
@@ -129,7 +129,7 @@ def box(request: Request, uuid: UUID) -> HttpResponse:
 
     def build_target_form(*sent: Any) -> BoxForm:
         form = BoxForm(*sent)
-        form.set_queryset("target", stations.serving(local_day(now)))
+        form.set_queryset("target", stations.serving(to_local_date(now)))
         form.set_queryset("fill", None)
         return form
 
@@ -178,7 +178,7 @@ def box(request: Request, uuid: UUID) -> HttpResponse:
         title=_("书箱 %(code)s") % {"code": row.barcode},
         url=request.path,
         parent=Link(_("流动书箱"), listed),
-        layout=choose_layout(viewer),
+        layout=choose_base_template(viewer),
         template="sharing/box.html",
         facts="sharing/box_facts.html",
         context=lambda: {"box": row, "copies": list(copies), "state": _build_box_state(row)},
@@ -187,29 +187,31 @@ def box(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, record, actions, next_step="move" if row.target else "target", links=links)
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def stocktake(request: Request, uuid: UUID) -> HttpResponse:
     """Take shelf scans for a stocktake, over several days if needed, and show what is missing or misplaced."""
     viewer, now = request.viewer, timezone.now()
     station = stations.kept(viewer, uuid, now)
-    if requested_action(request) == "finish":
+    if get_requested_action(request) == "finish":
         finish = Action(
             _("结束盘点"),
             lambda form: stocktaking.finish(station=station, by=viewer, now=now, **form.cleaned_data),
             FinishForm,
             note=_("已盘和未找到的件数记入公开台账。再扫码就是新的一次盘点。"),
         )
-        subject = Subject(title=_("盘点"), url=request.path, parent=link_counter(station), layout=choose_layout(viewer))
+        subject = ActionSubject(
+            title=_("盘点"), url=request.path, parent=link_counter(station), layout=choose_base_template(viewer)
+        )
         running = stock.running(station)
         unseen = (
             Item.objects.filter(pk__in=stock.missing(running).values("item"), loans__state__in=WAITING)
             if running
             else ()
         )
-        return serve_action(request, subject, watch_action(request, finish, *set(unseen)), "finish")
+        return serve_action(request, subject, add_dependency_check(request, finish, *set(unseen)), "finish")
     form = ShelfForm(*((request.POST, request.FILES) if request.method == "POST" else ()))
     if form.is_valid():
-        with submit(form):
+        with refusal_as_form_error(form):
             scans = form.cleaned_data["scans"]
             for copy in stocktaking.sight(station=station, scans=scans, by=viewer, now=now) if scans else []:
                 messages.info(request, _("%(thing)s原来就在架上，已经改过来了。") % {"thing": copy.item})
@@ -220,4 +222,4 @@ def stocktake(request: Request, uuid: UUID) -> HttpResponse:
     if running:
         missing = stock.missing(running)
         context |= {"found": stock.findings(running), "missing": missing[:SHOWN], "missing_count": missing.count()}
-    return render(request, "sharing/stocktake.html", context, status=status(request))
+    return render(request, "sharing/stocktake.html", context, status=get_form_status_code(request))

@@ -29,24 +29,33 @@ from mulin.core import gate
 from mulin.core.access import naming
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.groups.queries import officers
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day, midnight
-from mulin.core.refusals import Refusal, need
-from mulin.core.submit import press
-from mulin.core.workbench import Action, Link, Record, Subject, TimelineItem, choose_layout, serve_action, serve_record
+from mulin.core.groups.queries import list_office_holders
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.refusals import Refusal, require
+from mulin.core.submit import refusal_as_message
+from mulin.core.workbench import (
+    Action,
+    ActionSubject,
+    Link,
+    Record,
+    TimelineItem,
+    choose_base_template,
+    serve_action,
+    serve_record,
+)
 
 BATCH = 240
 
 
-@page(verb=stations.VERB, post=True)
+@declare_page_access(verb=stations.VERB, post=True)
 def open_station(request: Request) -> HttpResponse:
     """Show the form that lets a group lend at a facility, or hands a station over to another group."""
     viewer, now = request.viewer, timezone.now()
 
     def build_form(*sent: Any) -> StationForm:
         form, near = StationForm(*sent), viewer.build_scope_filter(stations.VERB) | Q(place__parent=None)
-        form.set_queryset("facility", stations.possible(viewer, local_day(now)))
+        form.set_queryset("facility", stations.possible(viewer, to_local_date(now)))
         form.set_queryset("group", Group.objects.filter(near, ended_on=None).order_by("-place_path", "name"))
         return form
 
@@ -58,18 +67,18 @@ def open_station(request: Request) -> HttpResponse:
         success=_("可以登记书和东西了。在这个组织里任职的人，凭邻里卡就能办借还。"),
         intro="sharing/open.html",
     )
-    has_station = stations.kept_by(viewer, local_day(now)).exists()  # without one the counter leads back here
+    has_station = stations.kept_by(viewer, to_local_date(now)).exists()  # without one the counter leads back here
     subject = (
-        Subject(title=_("借还登记"), url=reverse("sharing:line"))
+        ActionSubject(title=_("借还登记"), url=reverse("sharing:line"))
         if has_station
-        else Subject(title=_("待办"), url=reverse("desk"))
+        else ActionSubject(title=_("待办"), url=reverse("desk"))
     )
     return serve_action(request, subject, action)
 
 
 def _build_rule_action(viewer: Viewer, station: Station, now: datetime) -> Action:
     def build_form(data: Any = None, files: Any = None) -> RuleForm:
-        form = RuleForm(data, files, initial={"starts_on": local_day(now)})
+        form = RuleForm(data, files, initial={"starts_on": to_local_date(now)})
         if not viewer.can_somewhere("rules.set"):
             form.set_queryset("everywhere", None)
         return form
@@ -78,7 +87,7 @@ def _build_rule_action(viewer: Viewer, station: Station, now: datetime) -> Actio
         data = dict(form.cleaned_data)
         code = data.pop("barcode")
         items = {copy.item for copy in scanning.copies(code, station)}
-        need(not code or len(items) == 1, _("这些条码不认识，或者不止一件：%(codes)s") % {"codes": code})
+        require(not code or len(items) == 1, _("这些条码不认识，或者不止一件：%(codes)s") % {"codes": code})
         setup.set_rule(station=station, item=next(iter(items), None), by=viewer, now=now, **data)
 
     note = _("规则记入公开台账，从生效日期起适用。")
@@ -87,7 +96,7 @@ def _build_rule_action(viewer: Viewer, station: Station, now: datetime) -> Actio
 
 def _list_rule_history(station: Station) -> list[TimelineItem]:
     rows = list(stations.rules(station).select_related("item")[:20])
-    names = naming.names(rule.set_by for rule in rows)
+    names = naming.get_public_actor_names(rule.set_by for rule in rows)
     return [
         TimelineItem(
             rule.starts_on,
@@ -102,16 +111,16 @@ def _list_rule_history(station: Station) -> list[TimelineItem]:
     ]
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 def rules(request: Request, uuid: UUID) -> HttpResponse:
     """Show a station's keepers and its lending rules with their sources."""
     viewer, now = request.viewer, timezone.now()
-    station, today = stations.kept(viewer, uuid, now), local_day(now)
+    station, today = stations.kept(viewer, uuid, now), to_local_date(now)
     record = Record(
         title=_("管理员与规则"),
         url=request.path,
         parent=link_counter(station),
-        layout=choose_layout(viewer),
+        layout=choose_base_template(viewer),
         template="sharing/rules.html",
         facts="sharing/station_facts.html",
         default_post="rule",
@@ -119,7 +128,7 @@ def rules(request: Request, uuid: UUID) -> HttpResponse:
             "station": station,
             "terms": stations.terms_by_kind(station, today).items(),
             "history": partial(_list_rule_history, station),
-            "keepers": officers(station.group, today),
+            "keepers": list_office_holders(station.group, today),
         },
     )
     links = [Link(_("安排值班"), f"{reverse('culture:new')}?kind=shift&group={station.group.uuid}", "calendar-days")]
@@ -139,19 +148,19 @@ def _labels(request: Request, station: Station) -> HttpResponse:
     if found := scanning.copies(request.GET.get("like", ""), station):
         return paper.labels(list(rows.filter(item=found[0].item)[:BATCH]), station)
     form = LabelsForm(request.GET)
-    need(form.is_valid(), _("请写哪天起登记的，第几批。"))
+    require(form.is_valid(), _("请写哪天起登记的，第几批。"))
     start = (form.cleaned_data["part"] - 1) * BATCH
     return paper.labels(
-        list(rows.filter(added_at__gte=midnight(form.cleaned_data["since"]))[start : start + BATCH]), station
+        list(rows.filter(added_at__gte=start_of_day(form.cleaned_data["since"]))[start : start + BATCH]), station
     )
 
 
-@page(signed_in=True)
+@declare_page_access(signed_in=True)
 def sheet(request: Request, uuid: UUID, what: str) -> HttpResponse:
     """Download a station's PDF: overdue list, new books, labels, missing copies or a reader's receipt."""
     viewer, now = request.viewer, timezone.now()
     station = stations.kept(viewer, uuid, now)
-    with press(request, messages.WARNING):
+    with refusal_as_message(request, messages.WARNING):
         if what == "late":
             return paper.late(station, viewer, now)
         if what == "new":
@@ -164,7 +173,7 @@ def sheet(request: Request, uuid: UUID, what: str) -> HttpResponse:
             reader = reader_of(request, timedelta(minutes=30))
             if reader is None:
                 raise Refusal(_("隔得太久了，请再扫一次卡。"))
-            hers = gate.visible(Loan.objects.filter(person=reader, station=station), viewer, "desk")
+            hers = gate.filter_visible(Loan.objects.filter(person=reader, station=station), viewer, "desk")
             return paper.slip(reader, list(hers.select_related(*JOINS).order_by("due_on", "pk")), now)
         raise Http404
     return redirect(f"{reverse('sharing:line')}?at={station.uuid}")

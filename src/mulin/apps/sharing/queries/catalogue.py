@@ -19,18 +19,18 @@ GONE = (Copy.State.LOST, Copy.State.WITHDRAWN)
 is_taken = Exists(Loan.objects.filter(copy=OuterRef("pk"), state__in=HOLDING))
 
 
-def text_of(item: Item) -> search.Text:
+def text_of(item: Item) -> search.SearchText:
     """Build the text under which an item is indexed for search."""
-    return search.Text(item.pk, "\n".join(filter(None, (item.title, item.author, item.publisher, item.about))))
+    return search.SearchText(item.pk, "\n".join(filter(None, (item.title, item.author, item.publisher, item.about))))
 
 
-def _texts(keys: Sequence[int] | None) -> Iterator[search.Text]:
+def _texts(keys: Sequence[int] | None) -> Iterator[search.SearchText]:
     rows = Item.objects.order_by("pk").only("title", "author", "publisher", "about")
     return map(text_of, (rows if keys is None else rows.filter(pk__in=keys)).iterator(chunk_size=2000))
 
 
 def register() -> None:
-    search.register(search.Kind(ITEM, _("能借的书和东西"), Item.objects.count, _texts))
+    search.register(search.SearchKind(ITEM, _("能借的书和东西"), Item.objects.count, _texts))
 
 
 def found(words: str = "", *, kind: str = "", letter: str = "", station: Station | None = None) -> QuerySet[Item]:
@@ -43,7 +43,7 @@ def found(words: str = "", *, kind: str = "", letter: str = "", station: Station
         rows = rows.filter(shelf__gte=shelf_key(letter), shelf__lt=shelf_key(chr(ord(letter) + 1)))
     if isbn := codes.isbn(words):
         return rows.filter(isbn=isbn).order_by("-pk")
-    return rows.order_by("shelf", "pk") if letter and not words else search.matching(rows, ITEM, words)
+    return rows.order_by("shelf", "pk") if letter and not words else search.filter_by_search(rows, ITEM, words)
 
 
 def copies(items: Iterable[Item]) -> QuerySet[Any]:

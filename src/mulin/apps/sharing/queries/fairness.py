@@ -13,8 +13,8 @@ from django.db.models import Count, Q, QuerySet
 
 from mulin.apps.sharing.models import LENT, Kind, Loan
 from mulin.core.places.models import Kind as PlaceKind
-from mulin.core.places.queries import communities
-from mulin.core.records.days import end_of, midnight
+from mulin.core.places.queries import list_communities
+from mulin.core.records.days import end_of_day, start_of_day
 
 LEAST = 10
 Sums = list[tuple[str, list[int | None]]]
@@ -41,12 +41,12 @@ def shown(count: int) -> int | None:
 
 def lent(first: date, last: date) -> QuerySet[Loan]:
     """Return the loans that went out between two days, inclusive."""
-    return Loan.objects.filter(state__in=LENT, out_at__gte=midnight(first), out_at__lt=end_of(last))
+    return Loan.objects.filter(state__in=LENT, out_at__gte=start_of_day(first), out_at__lt=end_of_day(last))
 
 
 def of_year(year: int) -> Year:
     """Compute a year's lending totals, with communities in the order of their codes, not ranked."""
-    places = list(communities().order_by("path"))
+    places = list(list_communities().order_by("path"))
     villages = {place.path for place in places if place.kind == PlaceKind.VILLAGE}
     rows = Loan.objects.filter(Q(state__in=LENT, out_at__year=year) | Q(state=Loan.State.MISSED, closed_at__year=year))
     sums = Counter[tuple[str, str]]()

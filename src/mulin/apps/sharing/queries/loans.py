@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.sharing.models import HOLDING, LENT, LIVE, Copy, Item, Kind, Loan, Station, Turn
 from mulin.apps.sharing.rules.terms import kept_span, span, touches
 from mulin.core.places.bookings import Booking
-from mulin.core.records.definitions import Span
+from mulin.core.records.definitions import MonthRange
 
 State = Loan.State
 Turns = Counter[tuple[str, int | None]]
@@ -112,6 +112,6 @@ def booked(rooms: Collection[int], first: datetime, last: datetime) -> list[Book
     ]
 
 
-def borrowers(span: Span) -> QuerySet[Loan, int | None]:
+def borrowers(span: MonthRange) -> QuerySet[Loan, int | None]:
     """Return the ids of the people who borrowed in a period, as far as the loans are not yet anonymised."""
     return Loan.objects.filter(**span.build_range_lookups("out_at")).values_list("person", flat=True)

@@ -12,15 +12,15 @@ from django.utils.translation import gettext as _
 from mulin.apps.sharing.models import Box, Copy, Item, Loan, Station
 from mulin.apps.sharing.rules import codes
 from mulin.core import gate
-from mulin.core.access.person_lookup import by_card
+from mulin.core.access.person_lookup import find_scanned_or_typed_card
 from mulin.core.gate import Grant, Viewer
 from mulin.core.people import queries as people
 from mulin.core.people import search
 from mulin.core.people.models import Person
-from mulin.core.places.normal import name_key, tidy
-from mulin.core.places.queries import street
+from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.places.queries import find_subdistrict
 from mulin.core.records import qr_reading
-from mulin.core.refusals import Refusal, need
+from mulin.core.refusals import Refusal, require
 
 _Format = zxingcpp.BarcodeFormat
 FORMATS = zxingcpp.BarcodeFormats([_Format.QRCode, _Format.Code128, _Format.Code39, _Format.EAN13, _Format.Codabar])
@@ -30,8 +30,8 @@ is_out = Exists(Loan.objects.filter(copy=OuterRef("pk"), state=Loan.State.OUT))
 
 def on_photo(photo: bytes) -> list[str]:
     """Return the codes in a photo, cards first; a printed ISBN counts only if no label is visible."""
-    found = sorted(dict.fromkeys(qr_reading.codes(photo, FORMATS)), key=lambda code: "://" not in code)
-    need(found, _("照片上没有找到条码。请凑近一点、拿稳再拍，或者把条码下面的数字打进来。"))
+    found = sorted(dict.fromkeys(qr_reading.read_qr_codes(photo, FORMATS)), key=lambda code: "://" not in code)
+    require(found, _("照片上没有找到条码。请凑近一点、拿稳再拍，或者把条码下面的数字打进来。"))
     printed = [code for code in found if len(code) >= 13 and codes.isbn(code)]
     labelled = any(code not in printed and "://" not in code for code in found)
     return [code for code in found if not (labelled and code in printed)]
@@ -44,7 +44,7 @@ def scans(line: str) -> list[str]:
     (['7K3Q-9XHB', '1010000011'], ['王桂芳 3-201'], ['7K3Q 9XHB'], [])
     """
     words = line.split()
-    return words if all(map(_ONE_SCAN.fullmatch, words)) else [tidy(line)]
+    return words if all(map(_ONE_SCAN.fullmatch, words)) else [collapse_whitespace(line)]
 
 
 def copies(text: str, station: Station) -> list[Copy]:
@@ -76,9 +76,9 @@ def box(text: str) -> Box | None:
 def card_holder(text: str) -> Person | None:
     """Return the holder of a scanned neighbour card or savings card number, or None."""
     with suppress(ValueError):  # no address after all
-        if card := by_card(text):
+        if card := find_scanned_or_typed_card(text):
             return card.person
-    holder = search.holder(text)
+    holder = search.find_card_holder(text)
     return Person.objects.filter(pk=holder).first() if holder else None
 
 
@@ -90,17 +90,19 @@ def reader(text: str, viewer: Viewer) -> Person:
     if holder := card_holder(text):
         return holder
     said = {"text": text[:60]}
-    need("://" not in text, _("这张卡不认识。请扫邻里卡，或者写姓名和门牌。"))
+    require("://" not in text, _("这张卡不认识。请扫邻里卡，或者写姓名和门牌。"))
     if codes.isbn(text):
         raise Refusal(_("书号 %(text)s 的书，这里还没有登记。") % said)
     if codes.is_barcode(codes.bare(text)):
         raise Refusal(_("没有“%(text)s”这个条码或者卡号。请再扫一次。") % said)
     # A keeper finds a reader of any community by her whole name and door, and is shown nothing that she did not type.
-    root = street()
-    name, found = people.written(text, Viewer(grants=(Grant("people.read", root.path),) if root else ()))
-    with_door = name_key(name) != name_key(text)
+    root = find_subdistrict()
+    name, found = people.find_people_by_typed_name(
+        text, Viewer(grants=(Grant("people.read", root.path),) if root else ())
+    )
+    with_door = build_name_key(name) != build_name_key(text)
     if not with_door or len(found) > 1:
-        known = gate.visible(Person.objects.filter(pk__in=[one.pk for one in found]), viewer, "search")
+        known = gate.filter_visible(Person.objects.filter(pk__in=[one.pk for one in found]), viewer, "search")
         found = list(known.filter(viewer.build_scope_filter("people.read"))) or (found if with_door else [])
     if len(found) > 1 and with_door:
         raise Refusal(_("“%(text)s”不止一位。请把小区或者村的名字也写上。") % said)

@@ -11,13 +11,13 @@ from django.http import Http404
 from mulin.apps.sharing.models import Item, Kind, Rule, Station
 from mulin.apps.sharing.rules.terms import Terms, holding
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.queries import run_by
+from mulin.core.groups.queries import list_groups_managed_by
 from mulin.core.places.models import Facility
-from mulin.core.places.opening_hours_parser import kept as hours_of
-from mulin.core.places.queries import community_of, duty_phone, street
-from mulin.core.places.walking import on
-from mulin.core.records.calendar import calendar
-from mulin.core.records.days import ZONE, local_day
+from mulin.core.places.opening_hours_parser import parse_opening_hours as hours_of
+from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
+from mulin.core.places.walking import build_in_force_filter
+from mulin.core.records.calendar import get_cached_calendar
+from mulin.core.records.days import ZONE, to_local_date
 
 VERB, LIBRARY, SATURDAY = "things.lend", "library", 5
 
@@ -36,14 +36,14 @@ def kept_by(viewer: Viewer, today: date) -> QuerySet[Station]:
     """Return the stations that the viewer keeps, as an office holder of their group or a worker of the place."""
     return (
         every()
-        .filter(viewer.build_scope_filter(VERB) | Q(group__in=run_by(viewer, today)))
+        .filter(viewer.build_scope_filter(VERB) | Q(group__in=list_groups_managed_by(viewer, today)))
         .annotate(kept_by=Value(viewer.ref))
     )
 
 
 def kept(viewer: Viewer, uuid: UUID, now: datetime) -> Station:
     """Return the station with this UUID, or raise 404 unless the viewer keeps it."""
-    found = kept_by(viewer, local_day(now)).filter(uuid=uuid).first()
+    found = kept_by(viewer, to_local_date(now)).filter(uuid=uuid).first()
     if found is None:
         raise Http404
     return found
@@ -53,7 +53,7 @@ def keeps(viewer: Viewer, station: Station, now: datetime) -> bool:
     """Return whether the viewer keeps a station; one loaded by `kept_by` for the viewer needs no query."""
     if viewer.ref in (SYSTEM.ref, getattr(station, "kept_by", None)) or viewer.can(VERB, station.place_path):
         return True
-    return run_by(viewer, local_day(now)).filter(pk=station.group_id).exists()
+    return list_groups_managed_by(viewer, to_local_date(now)).filter(pk=station.group_id).exists()
 
 
 def need_keeper(by: Viewer, station: Station, now: datetime) -> None:
@@ -65,7 +65,7 @@ def need_keeper(by: Viewer, station: Station, now: datetime) -> None:
 def possible(viewer: Viewer, today: date) -> QuerySet[Facility]:
     """Return the facilities at which a worker could open a lending station."""
     rows = Facility.objects.filter(
-        viewer.build_scope_filter(VERB), on(today), need__in=(LIBRARY, "service", "activity")
+        viewer.build_scope_filter(VERB), build_in_force_filter(today), need__in=(LIBRARY, "service", "activity")
     )
     return rows.order_by("place_path", "name")
 
@@ -73,13 +73,17 @@ def possible(viewer: Viewer, today: date) -> QuerySet[Facility]:
 def is_open(station: Station, now: datetime) -> bool | None:
     """Return whether a station is open at a moment, or None if its hours are unknown."""
     hours, local = hours_of(station.facility.hours), now.astimezone(ZONE)
-    holiday = local.weekday() < SATURDAY and not calendar().is_working_day(local.date())
+    holiday = local.weekday() < SATURDAY and not get_cached_calendar().is_working_day(local.date())
     return hours.is_open_at(local, holiday=holiday) if hours else None
 
 
 def phone(station: Station) -> str:
     """Return the number for readers to ring: the facility's, else the group's, else the duty telephone."""
-    return station.facility.phone or station.group.phone or duty_phone(community_of(station.place_path), street())
+    return (
+        station.facility.phone
+        or station.group.phone
+        or choose_duty_phone(find_community_of_path(station.place_path), find_subdistrict())
+    )
 
 
 def rules(station: Station) -> QuerySet[Rule]:

@@ -9,7 +9,7 @@ from django.utils.translation import get_language, gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.refusals import Refusal
-from mulin.core.typed import plain
+from mulin.core.typed import normalize_input
 
 CLASSES = {
     "A": _("马列主义、毛泽东思想、邓小平理论"),
@@ -55,7 +55,7 @@ def call_number(text: str) -> str:
     >>> call_number("ｉ247.5 ／ 12"), call_number("TP311 8"), call_number("医药"), call_number("I 文学")
     ('I247.5/12', 'TP311/8', 'R', 'I')
     """
-    written = plain(text).upper()
+    written = normalize_input(text).upper()
     if not written:
         return ""
     if not _CALL.fullmatch(written) and (letter := _letters(get_language()).get(written.removesuffix("类").strip())):

@@ -7,9 +7,9 @@ from functools import lru_cache
 
 from django.utils.translation import gettext as _
 
-from mulin.core.places.normal import tidy
-from mulin.core.refusals import Refusal, need
-from mulin.core.typed import arabic, plain
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.refusals import Refusal, require
+from mulin.core.typed import convert_chinese_numerals, normalize_input
 
 LONGEST = 40
 _BARCODE = re.compile(r"[0-9A-Z._/+$%]{3,40}")
@@ -23,7 +23,7 @@ def bare(text: str) -> str:
     >>> bare(" ｔｓ-００１２ ")
     'TS0012'
     """
-    return _FILLER.sub("", plain(text.replace("\x00", ""))).upper()
+    return _FILLER.sub("", normalize_input(text.replace("\x00", ""))).upper()
 
 
 def is_barcode(code: str) -> bool:
@@ -34,7 +34,7 @@ def is_barcode(code: str) -> bool:
 def barcode(text: str) -> str:
     """Validate and normalise an existing label's barcode; return an empty string if none is given."""
     code = bare(text)
-    need(not code or is_barcode(code), _("条码要有 3 到 40 位，只能是字母和数字。"))
+    require(not code or is_barcode(code), _("条码要有 3 到 40 位，只能是字母和数字。"))
     return code
 
 
@@ -85,7 +85,7 @@ def title(text: str) -> str:
     >>> title("《红楼梦》"), title("《茶经》译注")
     ('红楼梦', '《茶经》译注')
     """
-    kept = tidy(text)
+    kept = collapse_whitespace(text)
     return kept[1:-1] if len(kept) > 2 and kept[0] + kept[-1] == "《》" and kept.count("《") == 1 else kept
 
 
@@ -96,7 +96,7 @@ def year(text: str) -> int | None:
     >>> year("2019.3"), year("二〇〇五年六月"), year("201903"), year("[1998]"), year("")
     (2019, 2005, 2019, 1998, None)
     """
-    written = arabic(plain(text))
+    written = convert_chinese_numerals(normalize_input(text))
     found = re.fullmatch(r"[\[(c]?(1[89]\d\d|20\d\d)(?:\d\d|\d{4}|\D.*)?", written, re.ASCII)
-    need(found or not written, _("看不出“%(text)s”是哪一年，请写成 2019 这样。") % {"text": text[:40]})
+    require(found or not written, _("看不出“%(text)s”是哪一年，请写成 2019 这样。") % {"text": text[:40]})
     return int(found[1]) if found else None

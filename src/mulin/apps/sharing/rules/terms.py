@@ -9,11 +9,11 @@ from datetime import date, datetime, timedelta
 from django.utils.translation import gettext as _
 
 from mulin.apps.sharing.models import HOLDING, Kind, Loan, Rule
-from mulin.core.notifications.deadlines import Allowance
-from mulin.core.records.days import end_of, local_day, midnight
+from mulin.core.notifications.deadlines import TimeAllowance
+from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 
 WAITS, QUARTER, NOTICE = (timedelta(days=days) for days in (90, 91, 14))
-TO_FETCH, TO_CONFIRM = Allowance(days=10), Allowance(days=NOTICE.days, working_days=10)
+TO_FETCH, TO_CONFIRM = TimeAllowance(days=10), TimeAllowance(days=NOTICE.days, working_days=10)
 # at once, days, renewals, least age: what holds until somebody sets a rule
 USUAL = {Kind.BOOK: (5, 30, 2, 0), Kind.TOOL: (3, 7, 1, 14), Kind.VEHICLE: (1, 2, 0, 18), Kind.ROOM: (3, 3, 0, 18)}
 
@@ -64,7 +64,7 @@ def holding(rules: Iterable[Rule], kind: str) -> Terms:
 
 def span(loan: Loan) -> tuple[datetime, datetime]:
     """Return the start and end of the period for which a loan was requested."""
-    return loan.starts_at or loan.asked_at, loan.ends_at or end_of(loan.due_on)
+    return loan.starts_at or loan.asked_at, loan.ends_at or end_of_day(loan.due_on)
 
 
 def kept_span(loan: Loan) -> tuple[datetime, datetime]:
@@ -72,14 +72,14 @@ def kept_span(loan: Loan) -> tuple[datetime, datetime]:
     first, last = span(loan)
     if loan.fetch_on is None:
         return first, last
-    return min(first, end_of(loan.fetch_on)), max(last, midnight(loan.due_on))
+    return min(first, end_of_day(loan.fetch_on)), max(last, start_of_day(loan.due_on))
 
 
 def touches(loan: Loan, starts: datetime, ends: datetime, now: datetime) -> bool:
     """Return whether a loan blocks its item during a period; an overdue loan blocks it at least today."""
     first, last = kept_span(loan)
-    if loan.state == Loan.State.OUT and loan.due_on < local_day(now):
-        last = end_of(local_day(now))
+    if loan.state == Loan.State.OUT and loan.due_on < to_local_date(now):
+        last = end_of_day(to_local_date(now))
     return first < ends and starts < last
 
 

@@ -27,22 +27,24 @@ from mulin.apps.sheets.rules.setup import HOUSEHOLD_SERIAL, TYPED, Mode, Setup
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import street
+from mulin.core.places.queries import find_subdistrict
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal, require
 
 
 def _check_joinable(fill: Fill, opened: OpenForm, plan: Plan) -> None:
-    need(not fill.sealed and not opened.came_filled, _("这个文件里可能已经有居民信息或数字，不能下发。请上传空白表。"))
-    need(opened.setup.mode != Mode.ONE, _("一人一张的表不能合并，不能下发。"))
-    need(not plan.refusal, plan.refusal)
+    require(
+        not fill.sealed and not opened.came_filled, _("这个文件里可能已经有居民信息或数字，不能下发。请上传空白表。")
+    )
+    require(opened.setup.mode != Mode.ONE, _("一人一张的表不能合并，不能下发。"))
+    require(not plan.refusal, plan.refusal)
     if opened.setup.mode == Mode.COUNTS:
         counter = counting.Counter(opened)
         numbered = [slot for slot in opened.slots if re.search(r"第.+网格|网格\d", slot.label)]
         areas = [{area.key for area in counting.list_areas(counter.parse_slot_measure(slot))} for slot in numbered]
         said = _("各社区的网格不一样，印好网格名称的表不能合并。请把网格名称留空，由各社区填。")
-        need(all("community" in keys for keys in areas), said)
+        require(all("community" in keys for keys in areas), said)
 
 
 def send_form(
@@ -57,11 +59,11 @@ def send_form(
     key: str = "",
 ) -> Collection:
     """Give each community the task of filling in a blank form by a deadline."""
-    gate.need(by, "change", fill)
+    gate.require_permission(by, "change", fill)
     if fill.place.kind != Kind.STREET or not by.can(COLLECT, fill.place_path):
         raise Http404
-    need(communities, _("请至少选一个社区。"))
-    need(due_on >= local_day(now), _("截止日期不能早于今天。"))
+    require(communities, _("请至少选一个社区。"))
+    require(due_on >= to_local_date(now), _("截止日期不能早于今天。"))
     plan = build_plan(opened)
     _check_joinable(fill, opened, plan)
     opened = replace(opened, setup=confirm_codes(opened.setup, plan))
@@ -69,7 +71,7 @@ def send_form(
     typed = {name: one for name, one in opened.setup.slots.items() if one.source == TYPED}
     setup = replace(opened.setup, slots={**opened.setup.share().slots, **typed}, first_day=str(find_first_day(opened)))
     with transaction.atomic():
-        if done := idempotency.claim(key, now=now):
+        if done := idempotency.claim_form_token(key, now=now):
             return Collection.objects.get(uuid=done)
         collection = Collection.objects.create(
             form=remember_form(fill=fill, opened=opened, by=by, now=now),
@@ -85,15 +87,15 @@ def send_form(
             sent_at=now,
         )
         Answer.objects.bulk_create(Answer(collection=collection, place=one, place_path=one.path) for one in communities)
-        idempotency.settle(key, str(collection.uuid))
+        idempotency.store_form_token_result(key, str(collection.uuid))
     return collection
 
 
 def start_answer(*, answer: Answer, by: Viewer, now: datetime) -> Fill:
     """Start a community's fill of a collected form, reusing the setup of its previous submission if any."""
-    gate.need(by, "answer", answer)
+    gate.require_permission(by, "answer", answer)
     collection = answer.collection
-    need(collection.closed_at is None, _("街道已经结束收表。"))
+    require(collection.closed_at is None, _("街道已经结束收表。"))
     before = Fill.objects.filter(collection=collection, place=answer.place, done_at__isnull=False)
     last = before.order_by("-done_at", "-pk").values_list("setup", flat=True).first()
     return Fill.objects.create(
@@ -130,12 +132,12 @@ def _store_typed(value: object) -> int | str:
 
 def submit_answer(*, fill: Fill, opened: OpenForm, by: Viewer, now: datetime) -> None:
     """Submit a community's fill to the office, which freezes its list of people or its counts."""
-    gate.need(by, "change", fill)
+    gate.require_permission(by, "change", fill)
     plan = build_plan(opened)
-    need(not plan.refusal, plan.refusal)
+    require(not plan.refusal, plan.refusal)
     # The result is discarded: writing the file only checks, before submission, that it can be written.
     files.write_plan(opened, plan)
-    top = street()
+    top = find_subdistrict()
     setup = replace(confirm_codes(opened.setup, plan), recipient=top.name if top else "", purpose=fill.title)
     with transaction.atomic():
         rows = Answer.objects.select_for_update().filter(collection=fill.collection_id, place=fill.place)
@@ -154,22 +156,22 @@ def submit_answer(*, fill: Fill, opened: OpenForm, by: Viewer, now: datetime) ->
 
 def return_answer(*, answer: Answer, reason: str, by: Viewer) -> None:
     """Send a submitted answer back, which makes it the community's task again."""
-    gate.need(by, "steer", answer.collection)
-    need(answer.collection.closed_at is None, _("街道已经结束收表。"))
-    need(answer.fill_id, _("这个社区还没有报送。"))
+    gate.require_permission(by, "steer", answer.collection)
+    require(answer.collection.closed_at is None, _("街道已经结束收表。"))
+    require(answer.fill_id, _("这个社区还没有报送。"))
     Answer.objects.filter(pk=answer.pk).update(fill=None, returned_for=reason)
 
 
 def move_deadline(*, collection: Collection, due_on: date, by: Viewer, now: datetime) -> None:
     """Change a form collection's deadline, reopening the collection if it was closed."""
-    gate.need(by, "steer", collection)
-    need(due_on >= local_day(now), _("截止日期不能早于今天。"))
+    gate.require_permission(by, "steer", collection)
+    require(due_on >= to_local_date(now), _("截止日期不能早于今天。"))
     Collection.objects.filter(pk=collection.pk).update(due_on=due_on, closed_at=None)
 
 
 def close_collection(*, collection: Collection, by: Viewer, now: datetime) -> None:
     """Close a form collection, ending the tasks of the communities that have not answered."""
-    gate.need(by, "steer", collection)
+    gate.require_permission(by, "steer", collection)
     Collection.objects.filter(pk=collection.pk, closed_at=None).update(closed_at=now)
 
 
@@ -192,7 +194,7 @@ def _add_lines(joined: Plan, opened: OpenForm, fill: Fill, households: int) -> i
     """Append a community's rows with current roll values; return the last household number used."""
     theirs = replace(opened, setup=Setup.load(fill.setup), place=fill.place)
     plan = build_plan(theirs, log=True, reported=list_reported(fill, opened.viewer))
-    need(not plan.refusal, plan.refusal)
+    require(not plan.refusal, plan.refusal)
     numbered = [key for key, one in theirs.setup.slots.items() if one.source == HOUSEHOLD_SERIAL]
     last = households
     for line in plan.lines:
@@ -207,10 +209,10 @@ def join_answers(
     *, collection: Collection, recipient: str, purpose: str, by: Viewer, now: datetime
 ) -> tuple[files.Download, list[UUID]]:
     """Merge all submitted answers into one file and log the handover; return it with the people it names."""
-    gate.need(by, "steer", collection)
+    gate.require_permission(by, "steer", collection)
     answers = collection.answers.exclude(fill=None).select_related("fill__place").defer("fill__file")
     fills = [answer.fill for answer in answers.order_by("place__kind", "place_path") if answer.fill]
-    need(fills, _("还没有社区报送。"))
+    require(fills, _("还没有社区报送。"))
     data, setup = bytes(collection.blank), Setup.load(collection.setup)
     top = Place.objects.get(path=collection.place_path)
     opened = OpenForm(data, read_file(data, setup, by), setup, top, collection.day, by, now)

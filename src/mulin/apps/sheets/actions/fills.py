@@ -25,14 +25,14 @@ from mulin.apps.sheets.queries.planning import build_plan
 from mulin.apps.sheets.rules.setup import Mode, Setup, digest_headings, list_slots, strip_dates
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.people.handovers import log_handover
+from mulin.core.people.handovers import log_data_handover
 from mulin.core.people.models import Person
-from mulin.core.people.sensitive import in_batches
+from mulin.core.people.sensitive import split_into_batches
 from mulin.core.places.models import Place
-from mulin.core.places.normal import tidy
-from mulin.core.records.days import local_day
-from mulin.core.refusals import attempt, need
-from mulin.core.typed.identity_numbers import mask_numbers
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import catch_refusal, require
+from mulin.core.typed.identity_numbers import mask_identity_numbers_in_text
 from mulin.engines.workbook import empty_form
 
 
@@ -49,13 +49,13 @@ class Upload:
 def _open_upload(upload: Upload, place: Place, viewer: Viewer, now: datetime) -> OpenForm:
     """Parse an upload; if it matches no remembered form, retry with remembered sheets and header rows."""
     setup = Setup(head_rows=(upload.head_row, upload.head_row) if upload.head_row else None)
-    first = OpenForm(upload.data, read_file(upload.data, setup, viewer), setup, place, local_day(now), viewer, now)
+    first = OpenForm(upload.data, read_file(upload.data, setup, viewer), setup, place, to_local_date(now), viewer, now)
     if first.layout is None or upload.head_row or proposing.find_remembered(first, ""):
         return first
     stored = map(Setup.load, RememberedForm.objects.order_by("-saved_at", "-pk").values_list("setup", flat=True))
     for sheet, rows in dict.fromkeys((one.sheet, tuple(one.head_rows or ())) for one in stored):
         if (sheet or rows) and sheet in {"", *first.layout.sheets}:
-            with attempt():
+            with catch_refusal():
                 setup = Setup(sheet=sheet, head_rows=rows or None)
                 other = replace(first, form=read_file(upload.data, setup, viewer), setup=setup)
                 if proposing.find_remembered(other, ""):
@@ -89,9 +89,12 @@ def start_fill(*, upload: Upload, place: Place, by: Viewer, now: datetime, perso
     """Create a fill from an uploaded form with a proposed setup. `person` is the subject of a one-person form."""
     if not by.can(VERB, place.path):
         raise Http404
-    opened, name = _open_upload(upload, place, by, now), mask_numbers(tidy(upload.name))[-120:]
+    opened, name = (
+        _open_upload(upload, place, by, now),
+        mask_identity_numbers_in_text(collapse_whitespace(upload.name))[-120:],
+    )
     stem = re.sub(r"^\d{1,3}[-_.、 ]", "", PurePosixPath(name).stem)
-    title = (mask_numbers(tidy(opened.form.title)) or stem or name)[:120]
+    title = (mask_identity_numbers_in_text(collapse_whitespace(opened.form.title)) or stem or name)[:120]
     known = proposing.find_remembered(opened, title)
     form = known if known and known.title_key == strip_dates(title) else None
     last = proposing.list_done_fills(form, place).first()
@@ -101,7 +104,7 @@ def start_fill(*, upload: Upload, place: Place, by: Viewer, now: datetime, perso
     else:
         setup = proposing.propose_setup(opened, title)
     sealed = may_hold_people(upload.data, opened.form)
-    need(upload.secret or not sealed, _("这个文件里可能有居民信息，请重新上传。"))
+    require(upload.secret or not sealed, _("这个文件里可能有居民信息，请重新上传。"))
     return Fill.objects.create(
         form=form,
         place=place,
@@ -128,7 +131,7 @@ def change_fill(
     answers: Mapping[str, str] | None = None,
 ) -> None:
     """Store a fill's setup and, optionally, its reference date, place or answers about rows."""
-    gate.need(by, "change", fill)
+    gate.require_permission(by, "change", fill)
     if place is not None:
         if not by.can(VERB, place.path):
             raise Http404
@@ -152,7 +155,7 @@ def _find_blank(fill: Fill, opened: OpenForm) -> bytes:
 
 def remember_form(*, fill: Fill, opened: OpenForm, by: Viewer, now: datetime) -> RememberedForm:
     """Save a form's setup for reuse across the sub-district, with its file if that is blank."""
-    gate.need(by, "change", fill)
+    gate.require_permission(by, "change", fill)
     kept = {"title": fill.title, "setup": opened.setup.share().dump(), "one_person": opened.setup.mode == Mode.ONE}
     blank = _find_blank(fill, opened)
     # An uploaded file may be named after a resident.
@@ -180,9 +183,11 @@ def log_plan(opened: OpenForm, plan: Plan, recipient: str, purpose: str) -> None
     used = {key for line in plan.lines for key, value in line.cells.items() if value is not None}
     used -= list_withheld(opened)
     columns = [slot.label for slot in opened.slots if slot.key in used]
-    people = [one for some in in_batches(plan.people) for one in Person.objects.filter(uuid__in=some).only("pk")]
+    people = [
+        one for some in split_into_batches(plan.people) for one in Person.objects.filter(uuid__in=some).only("pk")
+    ]
     if people:
-        log_handover(
+        log_data_handover(
             people, recipient=recipient, purpose=purpose, columns=columns, viewer=opened.viewer, now=opened.now
         )
 
@@ -200,9 +205,9 @@ def hand_over(
     *, fill: Fill, opened: OpenForm, recipient: str, purpose: str, by: Viewer, now: datetime
 ) -> tuple[files.Download, Plan]:
     """Fill in the file, log the handover and remember the form. The file is returned and never stored."""
-    gate.need(by, "change", fill)
+    gate.require_permission(by, "change", fill)
     plan = build_plan(opened, log=True)
-    need(not plan.refusal, plan.refusal)
+    require(not plan.refusal, plan.refusal)
     name = f"{PurePosixPath(fill.file_name).stem}-{plan.who}.x" if opened.setup.mode == Mode.ONE else fill.file_name
     download = files.pack(opened, files.write_plan(opened, plan), name.replace("/", " "))
     setup = replace(confirm_codes(opened.setup, plan), recipient=recipient, purpose=purpose)
@@ -218,5 +223,5 @@ def hand_over(
 
 def forget_form(*, form: RememberedForm, by: Viewer) -> None:
     """Delete a remembered form with its blank file."""
-    gate.need(by, "forget", form)
+    gate.require_permission(by, "forget", form)
     form.delete()

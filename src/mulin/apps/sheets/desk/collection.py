@@ -22,11 +22,11 @@ from mulin.apps.sheets.policies import COLLECT
 from mulin.apps.sheets.queries.opening import VERB
 from mulin.apps.sheets.rules.setup import Mode, Setup
 from mulin.core import gate
-from mulin.core.access.naming import names
+from mulin.core.access.naming import get_public_actor_names
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
-from mulin.core.typed import as_uuid
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
+from mulin.core.typed import parse_uuid
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -42,7 +42,7 @@ from mulin.core.workbench import (
 
 def _build_due(collection: Collection, *, done: bool = False) -> Cell:
     over = done or collection.closed_at is not None
-    return Cell(collection.due_on) if over else build_due_cell(collection.due_on, local_day(timezone.now()))
+    return Cell(collection.due_on) if over else build_due_cell(collection.due_on, to_local_date(timezone.now()))
 
 
 def _describe_state(answer: Answer) -> Cell:
@@ -56,7 +56,7 @@ def _describe_state(answer: Answer) -> Cell:
 def _list_for_office(viewer: Viewer) -> tuple[Any, list[Column]]:
     counts = {"asked": Count("answers"), "answered": Count("answers", filter=Q(answers__fill__isnull=False))}
     rows = Collection.objects.defer("blank").annotate(**counts).order_by("-sent_at", "-pk")
-    return gate.visible(rows, viewer, "list"), [
+    return gate.filter_visible(rows, viewer, "list"), [
         Column(gettext_lazy("表格"), lambda one: Cell(one.title, href=reverse("sheets:collection", args=[one.uuid]))),
         Column(gettext_lazy("已报送"), lambda one: f"{one.answered} / {one.asked}", numeric=True),
         Column(gettext_lazy("截止日期"), lambda one: _build_due(one, done=one.answered == one.asked), sort="due_on"),
@@ -66,7 +66,7 @@ def _list_for_office(viewer: Viewer) -> tuple[Any, list[Column]]:
 
 def _list_for_community(viewer: Viewer) -> tuple[Any, list[Column]]:
     rows = Answer.objects.select_related("collection", "place").defer("collection__blank")
-    return gate.visible(rows.order_by("-collection__sent_at", "pk"), viewer, "list"), [
+    return gate.filter_visible(rows.order_by("-collection__sent_at", "pk"), viewer, "list"), [
         Column(
             gettext_lazy("表格"), lambda one: Cell(one.collection.title, href=reverse("sheets:answer", args=[one.uuid]))
         ),
@@ -76,7 +76,7 @@ def _list_for_community(viewer: Viewer) -> tuple[Any, list[Column]]:
     ]
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def list_collections(request: Request) -> HttpResponse:
     """List the form collections that the office runs, or those a community must answer."""
     viewer = request.viewer
@@ -96,19 +96,19 @@ def list_collections(request: Request) -> HttpResponse:
 
 def _list_answers(collection: Collection, viewer: Viewer) -> list[dict[str, Any]]:
     rows = collection.answers.select_related("place", "fill").defer("fill__file").order_by("place__kind", "place_path")
-    answers = list(gate.visible(rows, viewer, "list"))
-    called = names(one.fill.made_by for one in answers if one.fill)
+    answers = list(gate.filter_visible(rows, viewer, "list"))
+    called = get_public_actor_names(one.fill.made_by for one in answers if one.fill)
     return [
         {"answer": one, "state": _describe_state(one), "by": called.get(one.fill.made_by, "") if one.fill else ""}
         for one in answers
     ]
 
 
-@page(verb=COLLECT, post=True)
+@declare_page_access(verb=COLLECT, post=True)
 def show_collection(request: Request, uuid: UUID) -> HttpResponse:
     """Show which communities have answered a form collection, and serve the merged file."""
     viewer, now = request.viewer, timezone.now()
-    collection = gate.get(Collection.objects.all(), viewer, "read", uuid=uuid)
+    collection = gate.get_visible_or_404(Collection.objects.all(), viewer, "read", uuid=uuid)
     answers, setup = _list_answers(collection, viewer), Setup.load(collection.setup)
     waiting = [one["answer"].place.title for one in answers if not one["answer"].fill_id]
     is_open, of_this = collection.closed_at is None, {"collection": collection, "by": viewer}
@@ -118,7 +118,9 @@ def show_collection(request: Request, uuid: UUID) -> HttpResponse:
         return send_file(*collections.join_answers(**of_this, **given, now=now))  # type: ignore[arg-type]
 
     def send_back(form: ReturnForm) -> None:
-        answer = gate.get(collection.answers.all(), viewer, "read", uuid=as_uuid(request.GET.get("row", "")))
+        answer = gate.get_visible_or_404(
+            collection.answers.all(), viewer, "read", uuid=parse_uuid(request.GET.get("row", ""))
+        )
         collections.return_answer(answer=answer, reason=form.cleaned_data["reason"], by=viewer)
 
     names_people = setup.mode != Mode.COUNTS
@@ -161,11 +163,13 @@ def show_collection(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, record, actions, next_step="join")
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def show_answer(request: Request, uuid: UUID) -> HttpResponse:
     """Show a community the form it must submit, with the action that starts filling it in."""
     viewer = request.viewer
-    answer = gate.get(Answer.objects.select_related("collection", "place", "fill"), viewer, "read", uuid=uuid)
+    answer = gate.get_visible_or_404(
+        Answer.objects.select_related("collection", "place", "fill"), viewer, "read", uuid=uuid
+    )
     collection = answer.collection
 
     def start(_form: object) -> str:

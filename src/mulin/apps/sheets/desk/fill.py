@@ -28,19 +28,19 @@ from mulin.apps.sheets.queries.planning import build_plan
 from mulin.apps.sheets.queries.proposing import propose_setup
 from mulin.apps.sheets.rules.setup import BY_ROW, Mode, Setup
 from mulin.core import gate
-from mulin.core.access.naming import names
-from mulin.core.access.person_lookup import named
-from mulin.core.exports import NOBODY, Disclosure, as_download
-from mulin.core.pages import Request, page
+from mulin.core.access.naming import get_public_actor_names
+from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.exports import NOBODY, Disclosure, mark_as_download
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Kind
-from mulin.core.places.queries import community_of
+from mulin.core.places.queries import find_community_of_path
 from mulin.core.workbench import Action, Link, Record, render_record, serve_record
 
 
 def send_file(download: Download, people: list[UUID], field: str = "name") -> HttpResponse:
     """Return a filled file as a download, declaring the people it names for the access log."""
     discloses = Disclosure(people, field, gettext_noop("填写上级的表格")) if people else NOBODY
-    return as_download(HttpResponse(download.data, download.content_type), download.name, discloses=discloses)
+    return mark_as_download(HttpResponse(download.data, download.content_type), download.name, discloses=discloses)
 
 
 class FillPage:
@@ -72,8 +72,10 @@ class FillPage:
 
     def save_person(self, form: PersonForm) -> None:
         """Store the resident that a one-person form is about, and use that resident's community."""
-        person = named(form, "name", self.viewer)
-        self.change(setup=self.setup, place=community_of(person.place_path), answers={"person": str(person.uuid)})
+        person = resolve_person_field(form, "name", self.viewer)
+        self.change(
+            setup=self.setup, place=find_community_of_path(person.place_path), answers={"person": str(person.uuid)}
+        )
 
     def save_layout(self, form: LayoutForm) -> None:
         """Re-read the sheet with the chosen layout; unchanged columns keep their source unless the row type changes."""
@@ -259,16 +261,20 @@ def _show_closed(request: Request, fill: Fill, record: Record) -> HttpResponse:
     links = [Link(_("上传表格"), reverse("sheets:forms", query={"do": "upload"}), "upload")]
     if answer:
         links = [Link(_("查看填报任务"), reverse("sheets:answer", args=[answer.uuid]))]
-    context = {"fill": fill, "setup": Setup.load(fill.setup), "by": names([fill.made_by]).get(fill.made_by, "")}
+    context = {
+        "fill": fill,
+        "setup": Setup.load(fill.setup),
+        "by": get_public_actor_names([fill.made_by]).get(fill.made_by, ""),
+    }
     context["reported"] = answer is not None and answer.fill_id == fill.pk
     closed = replace(record, template="sheets/fill_closed.html", facts="", context=lambda: context)
     return render_record(request, closed, next_step=links[0])
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def show_fill(request: Request, uuid: UUID) -> HttpResponse:
     """Show the preview of a form being filled in, or serve one of its actions."""
-    fill = gate.get(Fill.objects.select_related("place"), request.viewer, "read", uuid=uuid)
+    fill = gate.get_visible_or_404(Fill.objects.select_related("place"), request.viewer, "read", uuid=uuid)
     record = Record(
         title=fill.title,
         url=request.path,

@@ -25,14 +25,14 @@ from mulin.apps.sheets.queries.opening import VERB
 from mulin.apps.sheets.rules.setup import Mode, Setup
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
-from mulin.core.people.record_desk import get_person
+from mulin.core.people.record_desk import get_person_or_404
 from mulin.core.places.models import Place
-from mulin.core.places.queries import community_of, places_for
-from mulin.core.refusals import Refusal, need
-from mulin.core.submit import press
-from mulin.core.typed import as_uuid
+from mulin.core.places.queries import find_community_of_path, list_permitted_places
+from mulin.core.refusals import Refusal, require
+from mulin.core.submit import refusal_as_message
+from mulin.core.typed import parse_uuid
 from mulin.core.workbench import (
     Action,
     BulkAction,
@@ -40,19 +40,19 @@ from mulin.core.workbench import (
     Column,
     Link,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
     serve_list,
 )
 
 
-def list_views(viewer: Viewer) -> list[ListView]:
+def list_views(viewer: Viewer) -> list[ListTab]:
     """Return the tabs shared by the form-filling lists."""
     owed = list_owed_answers(viewer, timezone.now()).count()
     return [
-        ListView(_("记住的表"), reverse("sheets:forms")),
-        ListView(_("街道下发"), reverse("sheets:collections"), owed or None),
-        ListView(_("填表记录"), reverse("sheets:fills")),
+        ListTab(_("记住的表"), reverse("sheets:forms")),
+        ListTab(_("街道下发"), reverse("sheets:collections"), owed or None),
+        ListTab(_("填表记录"), reverse("sheets:fills")),
     ]
 
 
@@ -73,7 +73,7 @@ def build_upload(request: Request, person: Person | None = None) -> Action:
     return Action(
         _("上传表格"),
         run,
-        partial(UploadForm, viewer=request.viewer, home=community_of(person.place_path) if person else None),
+        partial(UploadForm, viewer=request.viewer, home=find_community_of_path(person.place_path) if person else None),
         note=_("下一步先看填出来的样子，再下载。已经有名单的文件只加密暂存一天，只有这个浏览器打得开。"),
         success="",
         icon="upload",
@@ -87,7 +87,7 @@ def _select_forms(viewer: Viewer) -> QuerySet[RememberedForm]:
         .annotate(at=Max("done_at"))
     )
     rows = RememberedForm.objects.defer("blank").annotate(size=Length("blank"), filled_at=Subquery(mine.values("at")))
-    return gate.visible(rows.order_by("-saved_at", "-pk"), viewer, "list")
+    return gate.filter_visible(rows.order_by("-saved_at", "-pk"), viewer, "list")
 
 
 def _describe_kind(form: RememberedForm) -> str:
@@ -103,14 +103,16 @@ def _build_again_cell(form: RememberedForm, query: dict[str, str] | None = None)
 
 def _build_forgetting(viewer: Viewer, ticked: list[RememberedForm]) -> Action:
     def run(_form: object) -> None:
-        need(all(gate.may(viewer, "forget", one) for one in ticked), _("只有街道办和最后保存的人可以删除。"))
+        require(
+            all(gate.has_permission(viewer, "forget", one) for one in ticked), _("只有街道办和最后保存的人可以删除。")
+        )
         for one in ticked:
             forget_form(form=one, by=viewer)
 
     return Action(_("删除"), run, note=_("全街道都不再记得这些表的填法，下次上传要重新核对。"), success=_("已删除。"))
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def list_forms(request: Request) -> HttpResponse:
     """List the forms whose setup has been saved for reuse in the sub-district."""
     viewer = request.viewer
@@ -137,10 +139,10 @@ def list_forms(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def fill_for_person(request: Request, uuid: UUID) -> HttpResponse:
     """List the remembered one-person forms that can be filled in for a resident."""
-    person = get_person(request.viewer, uuid, VERB)
+    person = get_person_or_404(request.viewer, uuid, VERB)
     listing = Listing(
         title=_("填申请表"),
         subtitle=person.name,
@@ -161,10 +163,10 @@ def fill_for_person(request: Request, uuid: UUID) -> HttpResponse:
 
 def _find_place(viewer: Viewer, form: RememberedForm, person: Person | None) -> Place:
     """Return the resident's community, else where the viewer last filled the form, else the first place."""
-    places = places_for(viewer, VERB)
+    places = list_permitted_places(viewer, VERB)
     last = form.fills.filter(made_by=viewer.ref, place__in=places, done_at__isnull=False).order_by("-done_at", "-pk")
     place = (
-        community_of(person.place_path)
+        find_community_of_path(person.place_path)
         if person
         else places.filter(pk__in=list(last.values_list("place", flat=True)[:1])).first()
     )
@@ -173,16 +175,16 @@ def _find_place(viewer: Viewer, form: RememberedForm, person: Person | None) -> 
     raise Refusal(_("填表需要整个社区的权限，请找管理员开通。"))
 
 
-@page(verb=VERB, get=False, post=True)
+@declare_page_access(verb=VERB, get=False, post=True)
 def fill_again(request: Request, uuid: UUID) -> HttpResponse:
     """Start a fill from a remembered blank form."""
     viewer, asked = request.viewer, request.GET.get("person")
-    form = gate.get(RememberedForm.objects.all(), viewer, "read", uuid=uuid)
-    if asked and not as_uuid(asked):
+    form = gate.get_visible_or_404(RememberedForm.objects.all(), viewer, "read", uuid=uuid)
+    if asked and not parse_uuid(asked):
         raise Http404
-    person = get_person(viewer, as_uuid(asked), VERB) if asked else None
-    with press(request, messages.WARNING):
-        need(form.blank, _("这张表上次带着名单，没有保存。请上传新表，填法还记得。"))
+    person = get_person_or_404(viewer, parse_uuid(asked), VERB) if asked else None
+    with refusal_as_message(request, messages.WARNING):
+        require(form.blank, _("这张表上次带着名单，没有保存。请上传新表，填法还记得。"))
         secret = sealing.get_secret(request)
         fill = start_fill(
             upload=Upload(form.file_name, bytes(form.blank), secret),
@@ -195,14 +197,14 @@ def fill_again(request: Request, uuid: UUID) -> HttpResponse:
     return redirect("sheets:forms")
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def list_fills(request: Request) -> HttpResponse:
     """List the completed fills at the viewer's places, and the viewer's own drafts."""
     viewer = request.viewer
     rows = Fill.objects.select_related("place").defer("file").order_by("-made_at", "-pk")
     listing = Listing(
         title=gettext_lazy("填表"),
-        rows=gate.visible(rows, viewer, "list"),
+        rows=gate.filter_visible(rows, viewer, "list"),
         views=list_views(viewer),
         filters=[SearchFilter(_("表的名称"), ["title"])],
         columns=[

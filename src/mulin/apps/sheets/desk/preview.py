@@ -17,9 +17,9 @@ from mulin.apps.sheets.queries.files import write_plan
 from mulin.apps.sheets.queries.opening import OpenForm
 from mulin.apps.sheets.queries.plan import Line, Plan, Speller
 from mulin.apps.sheets.rules.setup import AS_LABELLED, BY_ROW, COUNT, EMPTY, FACT, SERIAL, TYPED, Mode, Slot
-from mulin.core.people.access_log import log_look
-from mulin.core.people.identity_numbers import list_unreadable
-from mulin.core.refusals import attempt, need
+from mulin.core.people.access_log import log_person_access
+from mulin.core.people.identity_numbers import list_undecryptable_numbers
+from mulin.core.refusals import catch_refusal, require
 from mulin.core.workbench import Cell
 from mulin.engines.workbook import Filled, Part, Problem, spell_value
 
@@ -75,8 +75,8 @@ class Preview:
 
     @cached_property
     def _written(self) -> tuple[Filled | None, str]:
-        with attempt() as tried:
-            need(not self.plan.refusal, self.plan.refusal)
+        with catch_refusal() as tried:
+            require(not self.plan.refusal, self.plan.refusal)
             return write_plan(self.opened, self.plan), ""
         return None, tried.why
 
@@ -96,7 +96,7 @@ class Preview:
         seen = [line.item for line in (*self.shown, *(one.line for one in self.differences))]
         if source := opened.source:
             subjects = {one for item in seen for one in item.people}
-            log_look(subjects, field=source.field, purpose=items.PURPOSE, viewer=opened.viewer, now=opened.now)
+            log_person_access(subjects, field=source.field, purpose=items.PURPOSE, viewer=opened.viewer, now=opened.now)
         elif people := list({item.person: None for item in seen if item.person}):
             items.load_items(opened, people, log=True, whole=True)
 
@@ -253,7 +253,7 @@ class Preview:
         numbers = opened.find_column_by_source(FACT + "id_number") or any(
             one.fact == "id_number" for one in opened.setup.slots.values()
         )
-        if numbers and list_unreadable().filter(person__place_path__startswith=opened.place.path).exists():
+        if numbers and list_undecryptable_numbers().filter(person__place_path__startswith=opened.place.path).exists():
             yield _("加密用的密钥丢失了，有些身份证号读不出来，只能留空。请联系管理员。")
         if plan.unplaced:
             names = _("、").join(item.label for item in plan.unplaced[:SHOWN_NAMES])

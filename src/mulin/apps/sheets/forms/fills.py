@@ -15,14 +15,14 @@ from mulin.apps.sheets.forms.setup import LAST_HEAD_ROW
 from mulin.apps.sheets.queries import items, sources
 from mulin.apps.sheets.queries.opening import VERB, OpenForm
 from mulin.apps.sheets.rules.setup import Mode, Setup
-from mulin.core.fields import DayField, TokenForm, WholeField
+from mulin.core.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.gate import Viewer
-from mulin.core.people.facts import Condition, Selection, Type
-from mulin.core.people.facts.criteria import read_span
+from mulin.core.people.facts import Condition, FactType, Selection
+from mulin.core.people.facts.criteria import parse_number_range
 from mulin.core.places import grids
 from mulin.core.places.models import Place
-from mulin.core.places.queries import communities, places_for
-from mulin.core.refusals import attempt
+from mulin.core.places.queries import list_communities, list_permitted_places
+from mulin.core.refusals import catch_refusal
 
 MEGABYTES = 10
 EVERYBODY = "all"  # a saved list without conditions, whose query is empty
@@ -38,7 +38,7 @@ class PlaceField(forms.ModelChoiceField):  # type: ignore[type-arg]
 
 def _add_place_field(form: forms.Form, viewer: Viewer) -> Place | None:
     """Add a place field if the viewer works for several places; return the viewer's first place."""
-    places = places_for(viewer, VERB)
+    places = list_permitted_places(viewer, VERB)
     found = list(places[:2])
     if len(found) > 1:
         form.fields["place"] = PlaceField(
@@ -54,7 +54,7 @@ class UploadForm(forms.Form):
         label=gettext_lazy("上级发来的表"),
         help_text=gettext_lazy("Excel（.xlsx）或 Word（.docx）。空白的、已经有名单的都可以。"),
     )
-    head_row = WholeField(
+    head_row = WholeNumberField(
         label=gettext_lazy("列名在第几行"),
         help_text=gettext_lazy("一般不用填，系统会自己找。"),
         min_value=1,
@@ -87,8 +87,8 @@ class WhoForm(forms.Form):
     saved = forms.ChoiceField(
         label=gettext_lazy("用保存的名单"), help_text=gettext_lazy("选了名单，下面的条件就不再使用。"), required=False
     )
-    age_from = WholeField(label=gettext_lazy("年龄从（周岁）"), min_value=0, max_value=150, required=False)
-    age_to = WholeField(label=gettext_lazy("年龄到（周岁）"), min_value=0, max_value=150, required=False)
+    age_from = WholeNumberField(label=gettext_lazy("年龄从（周岁）"), min_value=0, max_value=150, required=False)
+    age_to = WholeNumberField(label=gettext_lazy("年龄到（周岁）"), min_value=0, max_value=150, required=False)
     sex = forms.ChoiceField(label=gettext_lazy("性别"), required=False)
     marks = forms.MultipleChoiceField(label=gettext_lazy("标签"), widget=forms.CheckboxSelectMultiple, required=False)
     any_mark = forms.BooleanField(label=gettext_lazy("有其中一个标签就算（不勾则要全部符合）"), required=False)
@@ -117,14 +117,14 @@ class WhoForm(forms.Form):
 
     def _set_up_condition_fields(self) -> set[str]:
         opened, nothing = self.opened, [("", _("不限"))]
-        flags = {key: fact.label for key, fact in opened.catalogue.items() if fact.type == Type.YES_NO}
+        flags = {key: fact.label for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO}
         here = [one for one in grids.list_grids(opened.viewer) if one.place_path.startswith(opened.place.path)]
         saved = [(query or EVERYBODY, name) for query, name in sources.list_saved_lists(opened.viewer)]
         choices: dict[str, Sequence[tuple[str, Any]]] = {
             "saved": [("", _("不用")), *saved] if saved else [],
             "sex": [*nothing, *((one.code, one.label) for one in opened.catalogue["sex"].choices)],
             "marks": list(flags.items()),
-            "grid": [*nothing, *grids.label_grids(here)] if here else [],
+            "grid": [*nothing, *grids.build_grid_choices(here)] if here else [],
         }
         for name, offered in choices.items():
             self.fields[name].choices = offered  # type: ignore[attr-defined]
@@ -133,7 +133,7 @@ class WhoForm(forms.Form):
             for one in Selection.from_query(opened.setup.query or "").conditions
             if not self._prefill_condition(one, choices)
         ]
-        with attempt():
+        with catch_refusal():
             words = Selection(tuple(self.others)).run(opened.viewer, opened.now).describe()
             self.fields["keep"].label, self.initial["keep"] = _("保留条件：%(words)s") % {"words": words}, True
         extra = ["keep"] if self.others and self.initial.get("keep") else []
@@ -143,7 +143,7 @@ class WhoForm(forms.Form):
         """Set initial field values from a condition; return False if the fields cannot express it."""
         key, (value, *more) = condition.key, condition.values
         marks = [f"mark.{code}" for code in condition.values] if key == "mark" else [key] if value == "yes" else []
-        if key == "age" and not more and (span := read_span(value)) and "age_from" not in self.initial:
+        if key == "age" and not more and (span := parse_number_range(value)) and "age_from" not in self.initial:
             self.initial["age_from"], self.initial["age_to"] = span
         elif key in {"sex", "grid"} and not more and value in dict(choices[key]):
             self.initial[key] = value
@@ -242,8 +242,8 @@ class SendForm(TokenForm, DeadlineForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.initial = {"communities": list(communities().values_list("path", flat=True))}
-        self.fields["communities"].queryset = communities()  # type: ignore[attr-defined]
+        self.initial = {"communities": list(list_communities().values_list("path", flat=True))}
+        self.fields["communities"].queryset = list_communities()  # type: ignore[attr-defined]
 
 
 class ReturnForm(forms.Form):

@@ -18,10 +18,10 @@ from mulin.apps.sheets.queries.plan import Plan
 from mulin.apps.sheets.rules.setup import BY_ROW, EMPTY, TYPED, Assignment, Mode, Setup, Slot
 from mulin.apps.sheets.rules.spellings import Word, find_choice
 from mulin.core import row_sources
-from mulin.core.fields import WholeField
+from mulin.core.fields import WholeNumberField
 from mulin.core.people.models import Person
-from mulin.core.places.normal import tidy
-from mulin.core.typed import plain
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.typed import normalize_input
 
 LAST_HEAD_ROW = 200
 ROWS_AT_ONCE = 50
@@ -38,8 +38,8 @@ class LayoutForm(forms.Form):
     """A form for the worksheet to fill, its header and example rows, and the meaning of a row."""
 
     sheet = forms.ChoiceField(label=gettext_lazy("填哪张工作表"))
-    first = WholeField(label=gettext_lazy("列名从第几行起"), min_value=1, max_value=LAST_HEAD_ROW)
-    last = WholeField(label=gettext_lazy("列名到第几行止"), min_value=1, max_value=LAST_HEAD_ROW)
+    first = WholeNumberField(label=gettext_lazy("列名从第几行起"), min_value=1, max_value=LAST_HEAD_ROW)
+    last = WholeNumberField(label=gettext_lazy("列名到第几行止"), min_value=1, max_value=LAST_HEAD_ROW)
     examples = forms.CharField(
         label=gettext_lazy("哪几行是示例"),
         help_text=gettext_lazy("写行号，用逗号隔开。示例行在填好的表里会去掉。"),
@@ -56,14 +56,14 @@ class LayoutForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.initial = {**initial, "examples": ",".join(map(str, layout.example_rows))}
         self.opened = opened
-        others = [(Mode.SOURCE.value, one.title) for one in row_sources.list_sources(opened.viewer)[:1]]
+        others = [(Mode.SOURCE.value, one.title) for one in row_sources.list_row_sources(opened.viewer)[:1]]
         self.fields["sheet"].choices = [(name, name) for name in layout.sheets]  # type: ignore[attr-defined]
         modes = [(mode.value, label) for mode, label in MODES.items() if mode != Mode.ONE]
         self.fields["mode"].choices = [*modes, *others]  # type: ignore[attr-defined]
 
     def clean_examples(self) -> list[int]:
         """Parse the example row numbers."""
-        parts = [part for part in re.split(r"[,、;\s]+", plain(self.cleaned_data["examples"])) if part]
+        parts = [part for part in re.split(r"[,、;\s]+", normalize_input(self.cleaned_data["examples"])) if part]
         if not all(re.fullmatch("[0-9]{1,4}", part) for part in parts):
             raise forms.ValidationError(_("请写行号，例如：5,6"))
         return sorted({int(part) for part in parts})
@@ -117,7 +117,10 @@ class ColumnsForm(forms.Form):
         self.assignments = dict(self.opened.setup.slots)
         for index, slot in self.slots.items():
             before, name = self.opened.setup.get(slot), f"text_{index}"
-            source, text = self.cleaned_data.get(f"source_{index}", EMPTY), tidy(self.cleaned_data.get(name, ""))
+            source, text = (
+                self.cleaned_data.get(f"source_{index}", EMPTY),
+                collapse_whitespace(self.cleaned_data.get(name, "")),
+            )
             if text and text != before.text and source != TYPED:
                 if source != EMPTY and not (source == before.source and not before.fact):
                     self.add_error(name, _("这一列要统一填写的话，左边请选“统一填写”。"))

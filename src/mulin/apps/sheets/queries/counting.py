@@ -16,14 +16,14 @@ from mulin.apps.sheets.rules.labels import Measure
 from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, Slot
 from mulin.apps.sheets.rules.spellings import Word, find_choice
 from mulin.core import gate
-from mulin.core.people.facts import Condition, Count, Selection
+from mulin.core.people.facts import Condition, Selection, SelectionCount
 from mulin.core.people.facts.households import build_household_key
 from mulin.core.people.models import Mark
 from mulin.core.places import grids
 from mulin.core.places.models import Grid, Place
-from mulin.core.places.normal import name_key
-from mulin.core.places.queries import communities, community_path
-from mulin.core.refusals import attempt
+from mulin.core.places.normal import build_name_key
+from mulin.core.places.queries import get_community_path, list_communities
+from mulin.core.refusals import catch_refusal
 
 HOUSEHOLDS = "households"  # in the query of a count
 AREAS = ("community", "grid")
@@ -37,7 +37,7 @@ _UNITS = {"": None, "人": False, "名": False, "户": True}
 class Figure:
     """A cell of a count table. Without a `count` it stays empty; `why` and `elsewhere` give the reason."""
 
-    count: Count | None = None
+    count: SelectionCount | None = None
     why: str = ""
     elsewhere: bool = False
 
@@ -69,7 +69,7 @@ class Counter:
     def __init__(self, opened: OpenForm) -> None:
         self.opened = opened
         self.vocabulary = labels.build_vocabulary(opened.catalogue.values())
-        self.communities: list[Place] = list(communities())
+        self.communities: list[Place] = list(list_communities())
         self.grids: list[Grid] = grids.sort_grids(Grid.objects.all())
         self._sets: dict[Condition, tuple[set[int], set[int]] | None] = {}
 
@@ -78,7 +78,7 @@ class Counter:
         """Return the community, grid and household of each resident at the place on the reference date."""
         rows, known = self.opened.select_residents().run(self.opened.viewer, self.opened.now).people, grids.GridMap()
         return {
-            pk: (community_path(path), known.get_filter_value(path), build_household_key(household, place, kind))
+            pk: (get_community_path(path), known.get_filter_value(path), build_household_key(household, place, kind))
             for pk, path, household, place, kind in rows.values_list(
                 "pk", "place_path", "household", "place", "place__kind"
             )
@@ -87,10 +87,10 @@ class Counter:
     @cached_property
     def homes_with_marks(self) -> set[str]:
         """Return the communities that record marks at all; elsewhere the absence of a mark means nothing."""
-        paths = gate.visible(Mark.objects.all(), self.opened.viewer, "list").values_list(
+        paths = gate.filter_visible(Mark.objects.all(), self.opened.viewer, "list").values_list(
             "person__place_path", flat=True
         )
-        return {community_path(path) for path in paths.order_by().distinct()}
+        return {get_community_path(path) for path in paths.order_by().distinct()}
 
     def _parse_area_label(self, text: str, within: str) -> Condition | None:
         names = {one.name: one.path for one in self.communities}
@@ -102,7 +102,7 @@ class Counter:
             for one in self.grids
             if one.place_path in homes
             and ("网格" in text or text == one.name)
-            and one.name_key == grids.build_grid_key(name_key(text).removeprefix(homes[one.place_path]))
+            and one.name_key == grids.normalize_grid_name(build_name_key(text).removeprefix(homes[one.place_path]))
         ]
         return Condition("grid", (str(found[0].uuid),)) if len(found) == 1 else None
 
@@ -164,7 +164,7 @@ class Counter:
                 if path in homes and grid == grids.NO_GRID and not door
             )
             return met, set(vague)
-        with attempt():
+        with catch_refusal():
             result = self.opened.select_residents(condition).run(self.opened.viewer, self.opened.now)
             return set(result.people.values_list("pk", flat=True)), set(result.uncounted.values_list("pk", flat=True))
         return None
@@ -208,7 +208,7 @@ class Counter:
             if keys and not number:
                 return Figure(why=_("档案里还没有登记门牌"))
         selection = self.opened.select_residents(*measure.conditions)
-        return Figure(Count(number, uncounted, selection.url, selection.uncounted_url))
+        return Figure(SelectionCount(number, uncounted, selection.url, selection.uncounted_url))
 
     def _list_community_residents(self, homes: frozenset[str]) -> set[int]:
         found = self._get_matching_residents(Condition("community", tuple(sorted(homes))))
@@ -256,7 +256,7 @@ class Counter:
         """Describe in words the residents that a label was interpreted as."""
         if measure is None:
             return ""
-        with attempt():
+        with catch_refusal():
             words = Selection(measure.conditions).run(self.opened.viewer, self.opened.now).describe()
             return _("%(who)s（按户统计）") % {"who": words} if measure.households else words
         return _("不在本次填报的范围内")

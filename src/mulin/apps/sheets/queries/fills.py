@@ -17,10 +17,10 @@ from mulin.apps.sheets.queries.proposing import list_done_fills
 from mulin.apps.sheets.rules.setup import Mode, Setup
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.people.access_log import log_look
+from mulin.core.people.access_log import log_person_access
 from mulin.core.people.models import SENSITIVE, Person
-from mulin.core.records.days import local_day, midnight
-from mulin.core.refusals import attempt
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.refusals import catch_refusal
 
 OPEN_FOR = timedelta(days=1)
 LISTS = (Mode.PEOPLE, Mode.HOUSEHOLDS, Mode.MEMBERS)
@@ -28,7 +28,7 @@ LISTS = (Mode.PEOPLE, Mode.HOUSEHOLDS, Mode.MEMBERS)
 
 def open_fill(fill: Fill, viewer: Viewer, now: datetime, secret: str = "") -> OpenForm | None:
     """Open a fill's file; return None if it is another worker's, has expired, or the browser lacks the key."""
-    if not gate.may(viewer, "change", fill) or now - fill.made_at >= OPEN_FOR:
+    if not gate.has_permission(viewer, "change", fill) or now - fill.made_at >= OPEN_FOR:
         return None
     data = bytes(fill.file)
     if not (data := sealing.unseal(data, secret) if fill.sealed and data else data):
@@ -48,7 +48,7 @@ class Changes:
 
 def list_reported(fill: Fill, viewer: Viewer) -> list[Person]:
     """Return the residents on a fill's list whom the viewer may see."""
-    return sort_people(gate.visible(Person.objects.filter(pk__in=fill.listed.values("person")), viewer, "list"))
+    return sort_people(gate.filter_visible(Person.objects.filter(pk__in=fill.listed.values("person")), viewer, "list"))
 
 
 def compare_with_last(fill: Fill, opened: OpenForm, plan: Plan) -> Changes | None:
@@ -57,7 +57,7 @@ def compare_with_last(fill: Fill, opened: OpenForm, plan: Plan) -> Changes | Non
         return None
     now = {line.item.person: None for line in plan.lines if line.item.person}
     if opened.has_rows:
-        with attempt():
+        with catch_refusal():
             if selection := opened.selection:
                 chosen = dict.fromkeys(sort_people(selection.run(opened.viewer, opened.now).people))
                 asked = {one for match in plan.matches if match.is_open for one in match.candidates}
@@ -68,10 +68,13 @@ def compare_with_last(fill: Fill, opened: OpenForm, plan: Plan) -> Changes | Non
     if not opened.viewer.can(SENSITIVE, fill.place_path):  # being on a list can tell a mark
         earlier = earlier.filter(made_by=opened.viewer.ref)
     # A second try on the same day is compared with what the first try was compared with.
-    last = earlier.filter(~Q(day=fill.day) | Q(done_at__lt=midnight(local_day(opened.now)))).first() or earlier.first()
+    last = (
+        earlier.filter(~Q(day=fill.day) | Q(done_at__lt=start_of_day(to_local_date(opened.now)))).first()
+        or earlier.first()
+    )
     if last is None:
         return None
     before = dict.fromkeys(list_reported(last, opened.viewer))
     gone = [one for one in before if one not in now]
-    log_look([one.uuid for one in gone], field="name", purpose=PURPOSE, viewer=opened.viewer, now=opened.now)
+    log_person_access([one.uuid for one in gone], field="name", purpose=PURPOSE, viewer=opened.viewer, now=opened.now)
     return Changes([one for one in now if one not in before], gone, last)

@@ -15,9 +15,9 @@ from mulin.apps.sheets.rules.labels import meets
 from mulin.apps.sheets.rules.setup import FACT, HEAD, HOUSEHOLD_SERIAL, IS, MARKS, OR_NO, Mode
 from mulin.apps.sheets.rules.spellings import NotRecorded, Value, Word
 from mulin.core.people import facts
-from mulin.core.people.facts import Fact, Type
+from mulin.core.people.facts import Fact, FactType
 from mulin.core.people.models import Person
-from mulin.core.places.queries import community_path
+from mulin.core.places.queries import get_community_path
 from mulin.core.row_sources import RowQuery
 
 PURPOSE = gettext_noop("填写上级的表格")
@@ -44,7 +44,7 @@ def link_person(person: Person) -> Item:
 
 def sort_people(people: Iterable[Person]) -> list[Person]:
     """Sort people by community and then in roll order, which puts newcomers at the end."""
-    return sorted(people, key=lambda person: (community_path(person.place_path), person.pk))
+    return sorted(people, key=lambda person: (get_community_path(person.place_path), person.pk))
 
 
 def name_fact(fact: Fact) -> Word:
@@ -74,7 +74,7 @@ def _list_keys(opened: OpenForm, sources: Collection[str], *prefixes: str) -> se
     keys = {source.split(":")[1] for source in sources if source.startswith(prefixes)}
     keys |= {key.removesuffix(DETAIL) for key in keys}
     if MARKS in sources and FACT in prefixes:
-        keys |= {key for key, fact in opened.catalogue.items() if fact.type == Type.YES_NO}
+        keys |= {key for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO}
     return keys
 
 
@@ -110,7 +110,7 @@ def load_people(opened: OpenForm, people: Sequence[Person], *, log: bool) -> lis
 
     def load(some: Iterable[Person], *prefixes: str) -> dict[int, dict[str, facts.Value]]:
         keys = _list_keys(opened, sources, *prefixes)
-        return facts.load_values(
+        return facts.load_fact_values(
             some, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
         )
 
@@ -132,7 +132,9 @@ def load_people(opened: OpenForm, people: Sequence[Person], *, log: bool) -> lis
 
 def _group(opened: OpenForm, people: Sequence[Person]) -> list[facts.HouseholdRow]:
     homes = facts.group_households(people, viewer=opened.viewer, day=opened.day, now=opened.now)
-    return sorted(homes, key=lambda home: (community_path(home.head.place_path), min(one.pk for one in home.members)))
+    return sorted(
+        homes, key=lambda home: (get_community_path(home.head.place_path), min(one.pk for one in home.members))
+    )
 
 
 def _load_households(opened: OpenForm, people: Sequence[Person], *, log: bool) -> list[Item]:

@@ -14,10 +14,10 @@ from mulin.apps.sheets.rules.setup import FACT, Slot
 from mulin.apps.sheets.rules.spellings import fits_mask, is_masked, is_same_door
 from mulin.core import gate
 from mulin.core.people import facts
-from mulin.core.people.identity_numbers import match_numbers
+from mulin.core.people.identity_numbers import find_people_by_identity_numbers
 from mulin.core.people.models import Person
-from mulin.core.places.normal import name_key
-from mulin.core.refusals import attempt
+from mulin.core.places.normal import build_name_key
+from mulin.core.refusals import catch_refusal
 from mulin.core.typed import identity_numbers
 from mulin.engines.workbook import Row
 
@@ -65,8 +65,8 @@ def read_text(row: Row, slot: Slot | None) -> str:
 
 
 def _read_number(text: str) -> str:
-    with attempt():
-        return identity_numbers.read_identity_number(text)
+    with catch_refusal():
+        return identity_numbers.parse_identity_number(text)
     return ""
 
 
@@ -75,20 +75,22 @@ class _Roll:
 
     def __init__(self, opened: OpenForm, names: Sequence[str], numbers: Sequence[str]) -> None:
         rows = Person.objects.filter(place_path__startswith=opened.place.path).select_related("place")
-        self.people = {one.pk: one for one in gate.visible(rows, opened.viewer, "search").order_by("pk")}
+        self.people = {one.pk: one for one in gate.filter_visible(rows, opened.viewer, "search").order_by("pk")}
         self.by_name: dict[str, list[Person]] = defaultdict(list)
         for one in self.people.values():
             self.by_name[one.name_key].append(one)
-        self.by_number = match_numbers(filter(None, map(_read_number, numbers)), viewer=opened.viewer)
+        self.by_number = find_people_by_identity_numbers(filter(None, map(_read_number, numbers)), viewer=opened.viewer)
         # Without a name, only the digits that a masked number shows can find anybody.
         nameless = any(is_masked(number) and not name for name, number in zip(names, numbers, strict=True))
         near = self.people.values() if nameless else {one for name in names for one in self.list_by_name(name)}
-        self.known = facts.load_values(near, ("id_number", "address"), viewer=opened.viewer, now=opened.now, log=False)
+        self.known = facts.load_fact_values(
+            near, ("id_number", "address"), viewer=opened.viewer, now=opened.now, log=False
+        )
 
     def list_by_name(self, name: str) -> list[Person]:
         if is_masked(name):
             return [one for key, some in self.by_name.items() if fits_mask(name, key) for one in some]
-        return self.by_name.get(name_key(name), [])
+        return self.by_name.get(build_name_key(name), [])
 
     def get_fact_text(self, person: Person, key: str) -> str:
         return str(self.known[person.pk][key] or "")
@@ -136,7 +138,9 @@ def match_rows(opened: OpenForm) -> list[RowMatch]:
     roll, matches = _Roll(opened, names, numbers), []
     for row, called, written in zip(rows, names, numbers, strict=True):
         people, reason = roll.find_candidates(called, written, read_text(row, door))
-        match = RowMatch(row, identity_numbers.mask_numbers(called), reason=reason if people else "absent")
+        match = RowMatch(
+            row, identity_numbers.mask_identity_numbers_in_text(called), reason=reason if people else "absent"
+        )
         if people and not reason:
             match.person = people[0]
         elif people:

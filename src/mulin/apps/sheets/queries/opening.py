@@ -46,7 +46,9 @@ _PERSONAL_NUMBER = re.compile(r"(?<![\d.])(?:\d{6}(?:19|20)\d{9}[\dXx]|\d{6}\*{4
 def read_file(data: bytes, setup: Setup, viewer: Viewer) -> Layout | Document:
     """Parse the layout of an Excel or Word form; raise `BadFile` if it cannot be filled."""
     headings = {facts.build_heading_key(one) for fact in facts.list_facts(viewer) for one in fact.headings}
-    headings |= {one for source in row_sources.list_sources(viewer) for part in source.columns for one in part.headings}
+    headings |= {
+        one for source in row_sources.list_row_sources(viewer) for part in source.columns for one in part.headings
+    }
     try:
         return read_form(
             data,
@@ -149,7 +151,7 @@ class OpenForm:
     @property
     def source(self) -> row_sources.RowSource | None:
         """Return the source of the form's rows, if they are not residents and the viewer may use it."""
-        found = (one for one in row_sources.list_sources(self.viewer) if one.name == self.setup.source)
+        found = (one for one in row_sources.list_row_sources(self.viewer) if one.name == self.setup.source)
         return next(found, None) if self.setup.mode == Mode.SOURCE else None
 
     def select_residents(self, *conditions: Condition) -> Selection:

@@ -17,9 +17,9 @@ from mulin.apps.sheets.rules.headings import DAY_PARTS
 from mulin.apps.sheets.rules.labels import find_band
 from mulin.apps.sheets.rules.setup import FACT, IS, MARKS, PLACE, TODAY, TYPED, Slot
 from mulin.apps.sheets.rules.spellings import NotRecorded, Spelt, Value, Word, Written
-from mulin.core.people.facts import Count, Type
-from mulin.core.records.days import local_day
-from mulin.core.typed.identity_numbers import mask_numbers
+from mulin.core.people.facts import FactType, SelectionCount
+from mulin.core.records.days import to_local_date
+from mulin.core.typed.identity_numbers import mask_identity_numbers_in_text
 
 HIDDEN_ON_PAGES = frozenset({"id_number", "phone"})
 HIDDEN_ON_WALLS = HIDDEN_ON_PAGES | {"address", "hukou_address", "door", "birth_date", "birthday"}
@@ -57,7 +57,7 @@ class Plan:
     blanks: dict[str, Written] = field(default_factory=dict)
     refusal: str = ""
     who: str = ""
-    count: Count | None = None
+    count: SelectionCount | None = None
     missing: defaultdict[str, list[Item]] = field(default_factory=lambda: defaultdict(list))
     unrecorded: defaultdict[str, int] = field(default_factory=lambda: defaultdict(int))
     codes: dict[tuple[str, str], Spelt] = field(default_factory=dict)
@@ -99,7 +99,7 @@ class Speller:
         if assignment.source == TYPED:
             boxes = slot.blank is not None and slot.blank.kind == "boxes"
             return [assignment.text] if boxes else spellings.read_typed(assignment.text)
-        constants: dict[str, Written] = {TODAY: local_day(self.opened.now), PLACE: self.opened.place.name}
+        constants: dict[str, Written] = {TODAY: to_local_date(self.opened.now), PLACE: self.opened.place.name}
         return constants.get(assignment.source)
 
     def get_blank_values(self) -> dict[str, Written]:
@@ -123,7 +123,7 @@ class Speller:
             return "√" if value else None
         if assignment.fact == "birth_date" and value and slot.heads and slot.heads[-1] in DAY_PARTS:
             return _pick_part_of_day(value, slot.heads[-1])
-        is_yes_no = fact is not None and fact.type == Type.YES_NO and not self.opened.source
+        is_yes_no = fact is not None and fact.type == FactType.YES_NO and not self.opened.source
         if self.opened.source and isinstance(value, str) and slot.choices and not self._is_private_column(slot):
             value = Word(value)
         title = name_fact(fact).label if fact and is_yes_no else ""
@@ -153,7 +153,7 @@ class Speller:
         hidden = key in (self.private if self.opened.source else HIDDEN_ON_PAGES)
         if hidden and isinstance(value, str | date) and not spellings.is_masked(str(value)):
             return spellings.mask(key, value)
-        return mask_numbers(value) if isinstance(value, str) else value
+        return mask_identity_numbers_in_text(value) if isinstance(value, str) else value
 
 
 def _pick_part_of_day(value: Value, heading: str) -> Written:

@@ -16,11 +16,11 @@ from mulin.apps.sheets.rules import spellings
 from mulin.apps.sheets.rules.labels import Measure, separate_bands
 from mulin.apps.sheets.rules.setup import AS_LABELLED, BY_ROW, COUNT, FACT, MARKS, TYPED, Mode, Slot, list_named_rows
 from mulin.core import gate
-from mulin.core.people.facts import Count
+from mulin.core.people.facts import SelectionCount
 from mulin.core.people.models import Person
-from mulin.core.places.queries import street
-from mulin.core.refusals import Refusal, attempt, need
-from mulin.core.typed import as_uuid
+from mulin.core.places.queries import find_subdistrict
+from mulin.core.refusals import Refusal, catch_refusal, require
+from mulin.core.typed import parse_uuid
 from mulin.engines.workbook import Row
 
 
@@ -33,7 +33,7 @@ def build_plan(opened: OpenForm, *, log: bool = False, reported: Sequence[Person
     plan = Plan()
     speller = Speller(opened, plan)
     plan.blanks = speller.get_blank_values()
-    with attempt() as tried:
+    with catch_refusal() as tried:
         if opened.setup.mode == Mode.ONE:
             _plan_one(speller, log=log)
         elif opened.setup.mode == Mode.COUNTS:
@@ -54,9 +54,9 @@ def _list_columns(opened: OpenForm) -> list[Slot]:
 
 def find_subject(opened: OpenForm) -> Person | None:
     """Return the resident that a one-person form is about, if chosen and visible to the viewer."""
-    chosen = as_uuid(opened.answers.get("person", ""))
+    chosen = parse_uuid(opened.answers.get("person", ""))
     rows = Person.objects.filter(uuid__in=[chosen] if chosen else [], place_path__startswith=opened.place.path)
-    return gate.visible(rows, opened.viewer, "read").select_related("place").first()
+    return gate.filter_visible(rows, opened.viewer, "read").select_related("place").first()
 
 
 def _plan_one(speller: Speller, *, log: bool) -> None:
@@ -73,12 +73,12 @@ def _plan_list(speller: Speller, reported: Sequence[Person] | None, *, log: bool
     if selection is None:
         raise Refusal(_("从标题看不出这张表要填哪些人，请先选人。"))
     reads = any(one.fact or one.source == MARKS for one in map(opened.setup.get, opened.slots))
-    need(reads, _("没有一列能从档案里填。请在“调整各列”里指定，或者在“调整表头”里改正列名所在的行。"))
+    require(reads, _("没有一列能从档案里填。请在“调整各列”里指定，或者在“调整表头”里改正列名所在的行。"))
     people = reported
     if people is None:
         result = selection.run(opened.viewer, opened.now)
         people, plan.who = list(result.people), result.describe()
-        plan.count = Count(len(people), result.uncounted.count(), selection.url, selection.uncounted_url)
+        plan.count = SelectionCount(len(people), result.uncounted.count(), selection.url, selection.uncounted_url)
     columns = _list_columns(opened)
     found = items.load_items(opened, people, log=log, whole=reported is not None)
     placed = _share_out(opened, plan, found)
@@ -92,7 +92,7 @@ def _share_out(opened: OpenForm, plan: Plan, found: Sequence[Item]) -> list[tupl
         return [(0, item) for item in found]
     counter = counting.Counter(opened)
     members = [counter.find_members(one) for one in separate_bands([counter.read_part(one.label) for one in parts])]
-    need(opened.setup.mode == Mode.PEOPLE and None not in members, _explain_parts(opened))
+    require(opened.setup.mode == Mode.PEOPLE and None not in members, _explain_parts(opened))
     fits = [
         (item, [n for n, some in enumerate(members) if item.person and item.person.pk in (some or ())])
         for item in found
@@ -128,9 +128,9 @@ def _complete_row(speller: Speller, row: Row, item: Item, *, known: bool) -> Non
 def _plan_their_rows(speller: Speller, *, log: bool) -> None:
     opened, plan = speller.opened, speller.plan
     named = opened.find_column_by_source(FACT + "name", FACT + "head_name", FACT + "id_number")
-    need(named, _("表里已经有内容，但看不出哪一列是姓名或身份证号。请在“调整各列”里指定。"))
+    require(named, _("表里已经有内容，但看不出哪一列是姓名或身份证号。请在“调整各列”里指定。"))
     rows, number = opened.layout.rows if opened.layout else (), opened.find_column_by_source(FACT + "id_number")
-    need(
+    require(
         any(matching.read_text(row, slot) for row in rows for slot in (named, number)),
         _(
             "表里的行已经印了内容，但没有姓名。请在“选人和日期”里勾选“去掉表里原有的名单或数字”，或者先删掉这些内容再上传。"
@@ -150,13 +150,13 @@ def _plan_source(speller: Speller) -> None:
     if source is None:
         raise Refusal(_("您没有填这类表格的权限。"))
     if not opened.has_rows or opened.layout is None:
-        need(not (opened.layout and opened.layout.parts), _explain_parts(opened))
+        require(not (opened.layout and opened.layout.parts), _explain_parts(opened))
         span = {"what": source.title, "first": items.find_first_day(opened), "last": opened.day}
         plan.who = _("%(what)s，%(first)s 至 %(last)s") % span
         plan.lines = [speller.build_planned_row(item, _list_columns(opened)) for item in items.load_source_rows(opened)]
         return
     slot = opened.find_column_by_source(FACT + source.key)
-    need(slot, _("表里已经有内容，但看不出哪一列是编号。请在“调整各列”里指定。"))
+    require(slot, _("表里已经有内容，但看不出哪一列是编号。请在“调整各列”里指定。"))
     keys = [matching.read_text(row, slot) for row in opened.layout.rows]
     loaded = items.load_source_rows(opened, [key for key in keys if key])
     found = {_simplify_key(item.values.get(FACT + source.key)): item for item in loaded}
@@ -178,7 +178,9 @@ def _plan_counts(speller: Speller) -> None:
     across, down = counter.parse_axis_measures(columns), counter.parse_axis_measures(rows)
     if opened.setup.query is None and counter.leans_on_title(across, down):
         clear = propose_query(opened, opened.form.title, counting=True) is not None
-        need(clear, _("从标题看不出这张表统计哪些人。请在“范围和日期”里选好再保存；统计全部居民的，不选条件直接保存。"))
+        require(
+            clear, _("从标题看不出这张表统计哪些人。请在“范围和日期”里选好再保存；统计全部居民的，不选条件直接保存。")
+        )
     title = counter.get_title_measure([*across, *down])
     plan.who = counter.describe_measure(title)
     plan.readings = {
@@ -216,7 +218,7 @@ def _plan_counts(speller: Speller) -> None:
         if by_grid or by_community
         else [(Measure(), opened.place.name, "")]
     )
-    top = street()
+    top = find_subdistrict()
     for measure, community, grid in units:
         item = Item(f"{community} {grid}".strip(), "", {FACT + "community": community, FACT + "grid": grid})
         item.values[FACT + "street"] = top.name if top else None

@@ -20,7 +20,7 @@ from mulin.core.people import facts
 from mulin.core.people.facts import Selection
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 _WALL = re.compile("公示|张榜|上墙|公布")
 _UNIT = re.compile("(?:填报)?单位(?:名称)?")
@@ -65,7 +65,9 @@ def propose_day(named: date | None, last: tuple[date, date] | None, today: date)
 
 def propose_day_after(named: date | None, last: Fill | None, now: datetime) -> date:
     """Propose a form's reference date, given the previous fill of that form."""
-    return propose_day(named, (last.day, local_day(last.done_at)) if last and last.done_at else None, local_day(now))
+    return propose_day(
+        named, (last.day, to_local_date(last.done_at)) if last and last.done_at else None, to_local_date(now)
+    )
 
 
 def _is_month_end(day: date) -> bool:
@@ -93,7 +95,7 @@ def propose_setup(opened: OpenForm, title: str, *, mode: str = "") -> Setup:
     columns, blanks = [slot for slot in slots if not slot.blank], [slot for slot in slots if slot.blank]
 
     def find(heading: str) -> str:
-        fact = facts.find_fact(heading, opened.catalogue.values())
+        fact = facts.find_fact_by_heading(heading, opened.catalogue.values())
         return fact.key if fact else ""
 
     proposed = headings.propose_sources(columns, find)
@@ -150,7 +152,7 @@ def _propose_mode(
 
 def _find_source(opened: OpenForm, columns: Sequence[Slot], *, insist: bool) -> row_sources.RowSource | None:
     """Return the row source whose key and at least two other columns appear in the sheet."""
-    offered = row_sources.list_sources(opened.viewer)
+    offered = row_sources.list_row_sources(opened.viewer)
     for source in offered:
         found = set(headings.propose_from_source(columns, source).values()) - {sources.EMPTY, sources.SERIAL}
         if sources.FACT + source.key in found and len(found) > 2:
@@ -177,7 +179,9 @@ def _recall_columns(opened: OpenForm, unknown: Sequence[Slot]) -> dict[str, str]
     """Return the facts that workers chose for these headings in other forms, where they all chose the same."""
     wanted = {slot.key for slot in unknown if slot.writable and slot.heads and not headings.names_another(slot)}
     wanted -= {
-        slot.key for slot in unknown if slot.heads and facts.find_fact(slot.heads[-1], opened.catalogue.values())
+        slot.key
+        for slot in unknown
+        if slot.heads and facts.find_fact_by_heading(slot.heads[-1], opened.catalogue.values())
     }
     chosen: dict[str, set[str]] = {}
     for stored in RememberedForm.objects.values_list("setup", flat=True) if wanted else ():

@@ -12,8 +12,8 @@ from mulin.apps.sheets.rules.labels import Measure
 from mulin.apps.sheets.rules.setup import Mode, Slot
 from mulin.core.access.models import SavedView
 from mulin.core.gate import Viewer
-from mulin.core.people.facts import Condition, Selection, Type
-from mulin.core.refusals import attempt
+from mulin.core.people.facts import Condition, FactType, Selection
+from mulin.core.refusals import catch_refusal
 
 Choices = list[tuple[str, str]]
 _OF_HEADS = ("id_number", "phone", "sex", "birth_date", "age")
@@ -26,7 +26,7 @@ def list_saved_lists(viewer: Viewer) -> Choices:
     rows = SavedView.objects.filter(path=reverse("people:list"), login__uuid=viewer.ref.removeprefix("login:"))
     found = []
     for view in rows.order_by("name") if viewer.ref.startswith("login:") else ():
-        with attempt():
+        with catch_refusal():
             selection = Selection.from_query(view.query)
             asked = {part.partition("=")[0] for part in view.query.split("&") if part.partition("=")[2]}
             if asked - _HARMLESS <= {one.key for one in selection.conditions}:
@@ -36,7 +36,7 @@ def list_saved_lists(viewer: Viewer) -> Choices:
 
 def _list_counts(opened: OpenForm) -> Choices:
     counter = Counter(opened)
-    flags = [Condition(key, ("yes",)) for key, fact in opened.catalogue.items() if fact.type == Type.YES_NO]
+    flags = [Condition(key, ("yes",)) for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO]
     others = [Condition("sex", (one.code,)) for one in opened.catalogue["sex"].choices]
     others += [Condition.between("age", *band) for band in _BANDS]
     measures = [Measure(), *(Measure((one,)) for one in (*flags, *others))]
@@ -66,7 +66,7 @@ def list_fact_sources(opened: OpenForm) -> Choices:
     found += [
         (sources.OR_NO + key, _("%(fact)s（没有登记的写“否”）") % {"fact": fact.label})
         for key, fact in known.items()
-        if fact.type == Type.YES_NO
+        if fact.type == FactType.YES_NO
     ]
     found += [
         (sources.HEAD + key, _("户主的%(fact)s") % {"fact": known[key].label}) for key in _OF_HEADS if key in known

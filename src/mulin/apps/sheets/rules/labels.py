@@ -7,10 +7,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from mulin.apps.sheets.rules.setup import strip_dates
-from mulin.core.people.facts import Condition, Fact, Type
-from mulin.core.people.facts.criteria import read_span
-from mulin.core.typed import plain
-from mulin.core.typed.numerals import arabic
+from mulin.core.people.facts import Condition, Fact, FactType
+from mulin.core.people.facts.criteria import parse_number_range
+from mulin.core.typed import normalize_input
+from mulin.core.typed.numerals import convert_chinese_numerals
 
 _YEARS = "(?:周岁|岁)"
 _INCLUDED = r"(?:\(含\d*(?:周岁|岁)?\))?"
@@ -68,8 +68,8 @@ class Measure:
 def build_vocabulary(catalogue: Iterable[Fact]) -> dict[str, Condition]:
     """Return a mapping from words to the resident conditions they name, longest word first."""
     words: dict[str, Condition] = {}
-    for fact in sorted(catalogue, key=lambda fact: fact.type == Type.YES_NO):
-        if fact.criterion and fact.type == Type.YES_NO:
+    for fact in sorted(catalogue, key=lambda fact: fact.type == FactType.YES_NO):
+        if fact.criterion and fact.type == FactType.YES_NO:
             names = (
                 re.sub("^是否[为是]?|(?<=..)(?:户|人员?|家庭|对象|老年?人|情况)$", "", one) for one in fact.headings
             )
@@ -95,7 +95,9 @@ def _read_age(text: str) -> tuple[Condition, int] | None:
 def read_label(label: str, vocabulary: Mapping[str, Condition], *, title: bool = False) -> Measure | None:
     """Parse a label into resident conditions; return None if any part is unknown, as 空巢 in 空巢老人."""
     text = re.sub(
-        "[一二三四五六七八九十]+(?=周?岁|[-~至到])", lambda found: arabic(found[0]), "".join(plain(label).split())
+        "[一二三四五六七八九十]+(?=周?岁|[-~至到])",
+        lambda found: convert_chinese_numerals(found[0]),
+        "".join(normalize_input(label).split()),
     )
     measure, age_words = Measure(), []
     while text:
@@ -128,7 +130,7 @@ def add_years(label: str) -> str:
     >>> [add_years(one) for one in ("60-69", "80及以上", "低保")]
     ['60-69岁', '80岁及以上', '低保']
     """
-    return re.sub(r"^(\d{1,3}[-~至]\d{1,3}$|\d{1,3}(?=及?以[上下]$|\+$))", r"\1岁", plain(label))
+    return re.sub(r"^(\d{1,3}[-~至]\d{1,3}$|\d{1,3}(?=及?以[上下]$|\+$))", r"\1岁", normalize_input(label))
 
 
 def list_asides(printed: str, heads: Sequence[str]) -> list[str]:
@@ -137,8 +139,8 @@ def list_asides(printed: str, heads: Sequence[str]) -> list[str]:
     >>> list_asides("老年人（不含低保）（人）", ["老年人"])
     ['不含低保']
     """
-    texts = re.findall(r"[(\[【]([^()\[\]【】]+)[)\]】]", "".join(plain(printed).split()))
-    return [one for one in texts if not _HARMLESS.fullmatch(one) and one not in plain("".join(heads))]
+    texts = re.findall(r"[(\[【]([^()\[\]【】]+)[)\]】]", "".join(normalize_input(printed).split()))
+    return [one for one in texts if not _HARMLESS.fullmatch(one) and one not in normalize_input("".join(heads))]
 
 
 def read_title(
@@ -166,7 +168,7 @@ def read_title(
 
 def meets(condition: Condition, value: object) -> bool:
     """Return whether a code or an age is among a condition's values."""
-    span = read_span(condition.values[0])
+    span = parse_number_range(condition.values[0])
     if span is None or not isinstance(value, int):
         return value in condition.values
     return (span[0] or 0) <= value and (span[1] is None or value <= span[1])

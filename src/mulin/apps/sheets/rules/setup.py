@@ -11,8 +11,8 @@ from dataclasses import asdict, dataclass, field, replace
 from enum import StrEnum
 from typing import Any
 
-from mulin.core.typed import plain
-from mulin.core.typed.identity_numbers import mask_numbers
+from mulin.core.typed import normalize_input
+from mulin.core.typed.identity_numbers import mask_identity_numbers_in_text
 from mulin.engines.workbook import Blank, Column, Document, Layout, Row
 
 
@@ -140,7 +140,9 @@ def list_slots(form: Layout | Document) -> list[Slot]:
     slots = []
     for part in _list_parts(form):
         # Keys and labels are stored, and a row of people may have been taken for the heads.
-        slot = replace(part, key=mask_numbers(part.key), label=mask_numbers(part.label))
+        slot = replace(
+            part, key=mask_identity_numbers_in_text(part.key), label=mask_identity_numbers_in_text(part.label)
+        )
         seen[slot.key] += 1
         slots.append(slot if seen[slot.key] == 1 else replace(slot, key=f"{slot.key}#{seen[slot.key]}"))
     return slots
@@ -176,4 +178,4 @@ def strip_dates(title: str) -> str:
     >>> strip_dates("2026年7月 高龄津贴花名册（第三批）") == strip_dates("2026年6月份高龄津贴花名册（第2批）")
     True
     """
-    return _DATED.sub("", plain(title))[:120]
+    return _DATED.sub("", normalize_input(title))[:120]

@@ -10,7 +10,7 @@ from decimal import Decimal
 
 from mulin.apps.sheets.rules.setup import Assignment, Slot
 from mulin.core.people import phone
-from mulin.core.typed import plain
+from mulin.core.typed import normalize_input
 
 _CODE_FIRST = re.compile(r"[(\[]?[0-9a-z]{1,12}(?:[-._:=、)\]|]+|(?=[^\x00-\x7f]))(.+)")
 _CODE_LAST = re.compile(r"(.+?)[-:=(\[][0-9a-z]{1,12}[)\]]?")
@@ -54,7 +54,7 @@ class Spelt:
 
 
 def _simplify(text: str) -> str:
-    return "".join(plain(text).casefold().split())
+    return "".join(normalize_input(text).casefold().split())
 
 
 def strip_code(choice: str) -> str:
@@ -165,7 +165,7 @@ def mask(key: str, value: Value) -> Value:
         return value[:6] + "*" * (len(value) - 10) + value[-4:]
     if key in {"address", "hukou_address", "door"}:
         return re.sub(r"[0-9A-Za-z-]+(?=\D*$)", "***", value)
-    return phone.mask(value) if key == "phone" else "***"
+    return phone.mask_phone(value) if key == "phone" else "***"
 
 
 def fits_mask(masked: str, whole: str) -> bool:
@@ -196,7 +196,7 @@ def agrees(theirs: object, ours: object, key: str = "") -> bool:
     if is_masked(one):
         return fits_mask(one, other)
     if key == "phone":
-        return phone.digits(one) == phone.digits(other)
+        return phone.extract_phone_digits(one) == phone.extract_phone_digits(other)
     if key in {"address", "door", "building"}:
         return is_same_door(one, other)
     return _loosen(strip_code(one)) == _loosen(strip_code(other))
@@ -208,7 +208,7 @@ def is_same_door(theirs: str, ours: str) -> bool:
     >>> is_same_door("3-301", "桂花新村3幢301"), is_same_door("北院3栋301室", "桂花新村3幢301")
     (True, False)
     """
-    one, other = (re.findall(r"\d+", plain(text)) for text in (theirs, ours))
+    one, other = (re.findall(r"\d+", normalize_input(text)) for text in (theirs, ours))
     shorter = min(len(one), len(other))
     first, second = (re.split(r"\d", _simplify(text))[0] for text in (theirs, ours))
     if not shorter:

@@ -26,14 +26,14 @@ from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.slips import Slip
 from mulin.apps.voice.models import Channel, Kind
-from mulin.core.gate import PASSER_BY, Viewer
-from mulin.core.language import short_day
+from mulin.core.gate import ANONYMOUS, Viewer
+from mulin.core.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.places.queries import community_path
+from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal, require
 
 BY_WORKER = (SurveyAnswer.Door.PAPER, SurveyAnswer.Door.COUNTER, SurveyAnswer.Door.PHONE)
 RECORD = "voice.record"
@@ -61,12 +61,14 @@ class Filled:
 def _running(survey: Survey, door: str, now: datetime) -> None:
     """Refuse answers outside a survey's period, except paper forms typed in before it is closed."""
     need_state(survey, Survey.State.OPEN)
-    today = local_day(now)
+    today = to_local_date(now)
     if today < survey.opens_on:
-        raise Refusal(_("还没有开始，%(day)s起可以答。") % {"day": short_day(survey.opens_on)})
+        raise Refusal(_("还没有开始，%(day)s起可以答。") % {"day": format_short_date(survey.opens_on)})
     if today > survey.closes_on and door != SurveyAnswer.Door.PAPER:
-        said = _("调查已于%(day)s截止。截止以前记在纸上的，来源请选“纸质表”。") % {"day": short_day(survey.closes_on)}
-        need(door not in BY_WORKER, said)
+        said = _("调查已于%(day)s截止。截止以前记在纸上的，来源请选“纸质表”。") % {
+            "day": format_short_date(survey.closes_on)
+        }
+        require(door not in BY_WORKER, said)
         raise Refusal(_("这份问卷已经收齐了，谢谢您。想说的话可以到“说说心里话”，一样有人听。"))
 
 
@@ -125,7 +127,7 @@ def answer(
     `instead` on request; the earlier one remains as history. A repeated form token returns the first result.
     """
     with transaction.atomic():
-        earlier = idempotency.claim(key, now=now)
+        earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
             return SurveyAnswer.objects.filter(uuid=earlier).first() if earlier else None
         public = Survey.objects.select_related("thread").filter(thread__number=number, thread__public=True)
@@ -151,7 +153,7 @@ def answer(
             survey=survey,
             invitation=invitation,
             door=door,
-            place_path=community_path(path),
+            place_path=get_community_path(path),
             stratum=invitation.stratum if invitation else "",
             age=filled.age,
             adults=filled.adults if survey.counting == Counting.PERSON else 1,
@@ -170,14 +172,14 @@ def answer(
         if invitation is not None:
             invitation.outcome = Invitation.Outcome.ANSWERED
             invitation.save(update_fields=["outcome"])
-        idempotency.settle(key, str(kept.uuid))
+        idempotency.store_form_token_result(key, str(kept.uuid))
     return kept
 
 
 def _voice(survey: Survey, kept: SurveyAnswer, words: Mapping[str, str], *, by: Viewer, now: datetime, key: str) -> str:
     """Record free-text answers as a voice, anonymous but for its receipt unless the survey asks for names."""
     slip = intake.record(
-        by=by if kept.by or survey.named else PASSER_BY,
+        by=by if kept.by or survey.named else ANONYMOUS,
         now=now,
         words="\n".join(words.values()),
         channel=Channel.SURVEY,
@@ -206,7 +208,7 @@ def _make_room(invitation: Invitation, *, proxy: bool, instead: bool, now: datet
     if not instead and (proxy or not earlier.proxy):
         raise Answered(
             _("这个码 %(day)s已经答过一次了，谢谢您。一户只算一份；要改，请打电话或到窗口。")
-            % {"day": short_day(local_day(earlier.at))}
+            % {"day": format_short_date(to_local_date(earlier.at))}
         )
     earlier.replaced_at = now
     earlier.save(update_fields=["replaced_at"])

@@ -27,10 +27,10 @@ from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.surveys.rules import questions as rules
 from mulin.core.gate import Viewer
-from mulin.core.language import short_day
-from mulin.core.records.days import end_of, local_day
-from mulin.core.records.writing import writing
-from mulin.core.refusals import Refusal, need
+from mulin.core.language import format_short_date
+from mulin.core.records.days import end_of_day, to_local_date
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import Refusal, require
 
 PLANNED = ("title", "purpose", "opens_on", "closes_on", "youngest", "oldest", "counting", "named", "open_door")
 
@@ -42,7 +42,7 @@ def replan(*, number: str, plan: Plan, by: Viewer, now: datetime) -> Survey:
         need_state(survey, Survey.State.DRAFT)
         check(plan)
         fixed = all(getattr(plan, name) == getattr(survey, name) for name in PLANNED if not name.endswith("_on"))
-        need(fixed or not survey.yearly, _("一年一问只能改日子。"))
+        require(fixed or not survey.yearly, _("一年一问只能改日子。"))
         for name in PLANNED:
             setattr(survey, name, getattr(plan, name))
         survey.title, survey.purpose = plan.title.strip(), plan.purpose.strip()
@@ -73,19 +73,21 @@ def earlier(*, number: str, question: str, by: Viewer) -> Survey:
 
 def extend(*, number: str, closes_on: date, by: Viewer, now: datetime) -> Survey:
     """Move an open survey's closing day later, recording both days in the register."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         survey = take(number, by)
         need_state(survey, Survey.State.OPEN)
         was = survey.closes_on
-        need(local_day(now) <= was or not survey.yearly, _("一年一问过了截止的日子，不能再延长。"))
+        require(to_local_date(now) <= was or not survey.yearly, _("一年一问过了截止的日子，不能再延长。"))
         if closes_on <= was:
-            raise Refusal(_("只能往后延，原来说好%(day)s截止。要提前，请用“结束回收”。") % {"day": short_day(was)})
+            raise Refusal(
+                _("只能往后延，原来说好%(day)s截止。要提前，请用“结束回收”。") % {"day": format_short_date(was)}
+            )
         if (closes_on - survey.opens_on).days > LONGEST_DAYS:
             raise Refusal(_("一份问卷最多问一年。"))
         survey.closes_on = closes_on
         survey.save(update_fields=["closes_on"])
         writer.add_entry(survey.thread, "survey_extended", {"was": str(was), "now": str(closes_on)})
-        writer.update_thread(survey.thread, due=end_of(closes_on))
+        writer.update_thread(survey.thread, due=end_of_day(closes_on))
     return survey
 
 
@@ -94,7 +96,7 @@ def correct_wording(*, number: str, question: str, texts: Sequence[str], by: Vie
 
     `texts` are the new wording of the question and its options, in order.
     """
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         survey = take(number, by)
         need_state(survey, Survey.State.OPEN)
         need_own_words(survey)

@@ -15,7 +15,7 @@ from mulin.apps.surveys.actions.running import RUN
 from mulin.apps.surveys.models import Counting, PopulationFigure
 from mulin.apps.surveys.rules import questions as rules
 from mulin.core.gate import Viewer
-from mulin.core.places.queries import communities
+from mulin.core.places.queries import list_communities
 from mulin.core.refusals import Refusal
 
 PARTS = 3
@@ -33,7 +33,7 @@ def set_figures(
         raise Http404
     if not source.strip():
         raise Refusal(_("请写明从哪里来的数。"))
-    paths = {place.code: place.path for place in communities().filter(path__startswith=within)}
+    paths = {place.code: place.path for place in list_communities().filter(path__startswith=within)}
     ages = rules.ages(0, 120)
     found: dict[tuple[str, str], PopulationFigure] = {}
     for number, line in enumerate(rows.splitlines(), 1):

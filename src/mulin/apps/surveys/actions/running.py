@@ -24,10 +24,10 @@ from mulin.apps.surveys.rules.questions import Question
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.records import idempotency, way_back
-from mulin.core.records.days import end_of, local_day
-from mulin.core.records.locking import locked
-from mulin.core.records.writing import Writer, writing
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import end_of_day, to_local_date
+from mulin.core.records.locking import lock_row
+from mulin.core.records.writing import RegisterWriter, write_to_register
+from mulin.core.refusals import Refusal, require
 
 RUN = "survey.run"
 KIND = "survey"
@@ -52,7 +52,7 @@ class Plan:
 
 def take(number: str, by: Viewer, *, verb: str = RUN) -> Survey:
     """Lock and return a survey by its number, raising 404 unless the viewer has the permission."""
-    survey = locked(Survey, "thread", "place", thread__number=number)
+    survey = lock_row(Survey, "thread", "place", thread__number=number)
     if survey is None or not by.can(verb, survey.place_path):
         raise Http404
     return survey
@@ -66,7 +66,7 @@ def need_state(survey: Survey, *states: str) -> None:
 
 def need_own_words(survey: Survey) -> None:
     """Refuse to edit the yearly survey's questions, which are fixed so that years can be compared."""
-    need(not survey.yearly, _("一年一问的题目是定好的，一个字也不能改，才能一年一年比。想问别的，请另开一份问卷。"))
+    require(not survey.yearly, _("一年一问的题目是定好的，一个字也不能改，才能一年一年比。想问别的，请另开一份问卷。"))
 
 
 def check(plan: Plan) -> None:
@@ -88,8 +88,8 @@ def make(*, plan: Plan, by: Viewer, now: datetime, key: str = "") -> Survey:
     if not by.can(RUN, plan.place.path):
         raise Http404
     check(plan)
-    with writing(by=by, now=now) as writer:
-        earlier = idempotency.claim(key, now=now)
+    with write_to_register(by=by, now=now) as writer:
+        earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
             return Survey.objects.select_related("thread", "place").get(thread__number=earlier)
         codes = plan.place.path.strip("/").split("/")
@@ -98,7 +98,7 @@ def make(*, plan: Plan, by: Viewer, now: datetime, key: str = "") -> Survey:
             place_code=codes[1] if len(codes) > 1 else codes[0],
             place_path=plan.place.path,
             state=Survey.State.DRAFT,
-            year=local_day(now).year,
+            year=to_local_date(now).year,
             title=plan.title.strip(),
         )
         survey = Survey.objects.create(
@@ -117,7 +117,7 @@ def make(*, plan: Plan, by: Viewer, now: datetime, key: str = "") -> Survey:
             made_at=now,
         )
         writer.add_entry(thread, "survey_made", {})
-        idempotency.settle(key, thread.number)
+        idempotency.store_form_token_result(key, thread.number)
     return survey
 
 
@@ -156,26 +156,26 @@ def digest(text: str) -> str:
 
 def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
     """Open a survey for answers, which fixes its questions."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         survey = take(number, by)
         need_state(survey, Survey.State.DRAFT)
         questions = asking.questions(survey)
         if not questions:
             raise Refusal(_("还没有题目。"))
-        need(survey.frame_counts or not survey.yearly, _("一年一问只问抽到的户，请先抽样。"))
+        require(survey.frame_counts or not survey.yearly, _("一年一问只问抽到的户，请先抽样。"))
         if not survey.frame_counts and any(one.kind == rules.BUDGET for one in questions):
             raise Refusal(_("有“先办哪几样”的题，只算抽到的户，请先抽样。要问所有的户，在“抽样”里选“调查全部住户”。"))
-        if survey.closes_on < local_day(now):
+        if survey.closes_on < to_local_date(now):
             raise Refusal(_("截止的日子已经过了，请先改日子。"))
         survey.state, survey.opened_at = Survey.State.OPEN, now
         survey.save(update_fields=["state", "opened_at"])
         facts = {"questions": len(questions), "digest": digest(survey.questions), "closes": str(survey.closes_on)}
         writer.add_entry(survey.thread, "survey_opened", facts)
-        writer.update_thread(survey.thread, state=survey.state, public=True, due=end_of(survey.closes_on))
+        writer.update_thread(survey.thread, state=survey.state, public=True, due=end_of_day(survey.closes_on))
     return survey
 
 
-def _end(survey: Survey, writer: Writer) -> None:
+def _end(survey: Survey, writer: RegisterWriter) -> None:
     """Mark a survey closed and record its response counts in the register."""
     counted = asking.counts(survey)
     survey.state, survey.closed_at = Survey.State.CLOSED, writer.now
@@ -194,7 +194,7 @@ def _untie(survey: Survey) -> None:
 
 def close(*, number: str, by: Viewer, now: datetime) -> Survey:
     """Close a survey; its codes and household links are destroyed once closing can no longer be undone."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         survey = take(number, by)
         need_state(survey, Survey.State.OPEN)
         _end(survey, writer)
@@ -203,22 +203,22 @@ def close(*, number: str, by: Viewer, now: datetime) -> Survey:
 
 def reopen(*, number: str, by: Viewer, now: datetime) -> Survey:
     """Undo the closing of a survey: the codes work again and existing answers remain."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         survey = take(number, by)
         need_state(survey, Survey.State.CLOSED)
-        way_back.need_in_time(survey.closed_at, now)
+        way_back.require_undo_window(survey.closed_at, now)
         untied = survey.invitations.filter(code_mac=None).exists()
-        need(asking.reopens_until(survey, now) and not untied, _("码已经作废了，不能撤回。"))
+        require(asking.reopens_until(survey, now) and not untied, _("码已经作废了，不能撤回。"))
         survey.state, survey.closed_at = Survey.State.OPEN, None
         survey.save(update_fields=["state", "closed_at"])
         writer.add_entry(survey.thread, "survey_reopened", {})
-        writer.update_thread(survey.thread, state=survey.state, due=end_of(survey.closes_on))
+        writer.update_thread(survey.thread, state=survey.state, due=end_of_day(survey.closes_on))
     return survey
 
 
 def make_final(*, number: str, by: Viewer, now: datetime) -> None:
     """Give up the option to reopen a closed survey, so that its results can be seen at once."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         survey = take(number, by)
         need_state(survey, Survey.State.CLOSED)
         if asking.reopens_until(survey, now):
@@ -240,7 +240,7 @@ def untie_due(*, now: datetime) -> None:
 
 def publish(*, number: str, by: Viewer, now: datetime) -> Survey:
     """Compute a survey's results, store them unchangeably and make them public."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         survey = take(number, by)
         need_state(survey, Survey.State.CLOSED)
         _untie(survey)

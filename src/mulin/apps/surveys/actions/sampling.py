@@ -16,12 +16,12 @@ from mulin.apps.surveys.models import Invitation, Survey
 from mulin.apps.surveys.queries import frame as frames
 from mulin.apps.surveys.rules import codes
 from mulin.core.gate import Viewer
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Day
-from mulin.core.records.writing import writing
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import Refusal, require
 from mulin.engines import sample
 
 MOST = 20_000
@@ -30,7 +30,7 @@ FEWEST_YEARLY = 300  # households, or all there are
 
 def announce(*, number: str, seed: str, total: int, fixed: bool, by: Viewer, now: datetime) -> Survey:
     """Record before the draw how a sample will be drawn: the seed, the stratum sizes and the list's hash."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         survey = take(number, by)
         need_state(survey, Survey.State.DRAFT, Survey.State.OPEN)
         if survey.frame_counts:
@@ -43,11 +43,11 @@ def announce(*, number: str, seed: str, total: int, fixed: bool, by: Viewer, now
         counts = {stratum: len(homes) for stratum, homes in frame.items()}
         if survey.yearly:
             # Whoever knows the day's code can see whom a seed draws, and could try another.
-            need(not survey.seed, _("一年一问怎么抽只能公布一次，不能换一句话重抽。"))
+            require(not survey.seed, _("一年一问怎么抽只能公布一次，不能换一句话重抽。"))
             least = min(FEWEST_YEARLY, sum(counts.values()))
-            need(total >= least, _("一年一问至少要抽 %(n)s 户。") % {"n": least})
+            require(total >= least, _("一年一问至少要抽 %(n)s 户。") % {"n": least})
         sizes = sample.equal(counts, total) if fixed else sample.proportional(counts, total)
-        survey.seed, survey.seed_on, survey.sizes = seed.strip()[:120], local_day(now), canon.dumps(sizes)
+        survey.seed, survey.seed_on, survey.sizes = seed.strip()[:120], to_local_date(now), canon.dumps(sizes)
         survey.frame_last = frames.last()
         survey.save(update_fields=["seed", "seed_on", "sizes", "frame_last"])
         facts = {"seed": survey.seed, "sizes": sizes, "households": sum(counts.values()), "list": _list(frame)}
@@ -65,7 +65,7 @@ def draw(*, number: str, by: Viewer, now: datetime) -> int:
     The seed is combined with the register's check code for the day of the announcement, which nobody knew
     then. Households registered after the announcement are not on the list.
     """
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         survey = take(number, by)
         need_state(survey, Survey.State.DRAFT, Survey.State.OPEN)
         if survey.frame_counts:
@@ -75,7 +75,7 @@ def draw(*, number: str, by: Viewer, now: datetime) -> int:
         day = Day.objects.filter(date=survey.seed_on).first()
         frame, sizes = frames.frame(survey.place_path, last=survey.frame_last), frames.sizes(survey)
         if day is None and sum(sizes.values()) < sum(map(len, frame.values())):
-            raise Refusal(_("%(day)s的校验码今夜才封存，明天就能抽。") % {"day": short_day(survey.seed_on)})
+            raise Refusal(_("%(day)s的校验码今夜才封存，明天就能抽。") % {"day": format_short_date(survey.seed_on)})
         code = day.code if day else ""
         drawn = sample.draw(frame, sizes, f"{survey.seed}\n{code}")
         homes = frames.households([home for chosen in drawn.values() for home in chosen])
@@ -101,7 +101,7 @@ def draw(*, number: str, by: Viewer, now: datetime) -> int:
 
 def ask_all(*, number: str, by: Viewer, now: datetime) -> int:
     """Invite every household and return how many; with nobody to pick, no check code is awaited."""
-    with writing(by=by, now=now):
+    with write_to_register(by=by, now=now):
         total = max(1, frames.whole(take(number, by)))
         announce(number=number, seed="每户都问", total=total, fixed=False, by=by, now=now)
         return draw(number=number, by=by, now=now)

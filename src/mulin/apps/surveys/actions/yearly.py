@@ -11,12 +11,12 @@ from mulin.apps.surveys.actions import running
 from mulin.apps.surveys.models import Counting, Survey
 from mulin.apps.surveys.rules import yearly
 from mulin.core.gate import Viewer
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.places.models import Place
-from mulin.core.places.queries import street
-from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked
-from mulin.core.records.writing import writing
+from mulin.core.places.queries import find_subdistrict
+from mulin.core.records.days import to_local_date
+from mulin.core.records.locking import lock_row
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
 APART = timedelta(days=270)  # so that a result one dislikes cannot be asked again
@@ -25,17 +25,17 @@ DAYS = timedelta(days=21)
 
 def begin(*, by: Viewer, now: datetime) -> Survey:
     """Create this year's survey as a draft, or return the one that is in preparation or running."""
-    place, today = street(), local_day(now)
+    place, today = find_subdistrict(), to_local_date(now)
     if place is None or not by.can(running.RUN, place.path):
         raise Http404
-    with writing(by=by, now=now):
+    with write_to_register(by=by, now=now):
         # Lock the sub-district's row, so that two requests cannot both create this year's survey.
-        locked(Place, pk=place.pk)
+        lock_row(Place, pk=place.pk)
         last = Survey.objects.filter(yearly__gt=0).order_by("pk").last()
         if last and (last.opened_at is None or (last.state == Survey.State.OPEN and today <= last.closes_on)):
             return last
         if last and last.opened_at and now < last.opened_at + APART:
-            day = short_day(local_day(last.opened_at + APART), today)
+            day = format_short_date(to_local_date(last.opened_at + APART), today)
             raise Refusal(_("这份问卷一年问一次，%(day)s以后才能再问。") % {"day": day})
         first = today + timedelta(days=1)
         plan = running.Plan(yearly.TITLE, yearly.PURPOSE, place, first, first + DAYS, counting=Counting.PERSON)

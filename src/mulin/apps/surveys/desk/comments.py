@@ -18,21 +18,21 @@ from mulin.apps.surveys.models import SurveyWords
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.fields import TokenForm
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import communities
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import list_communities
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Cell,
     ChoiceFilter,
     Column,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
-    Subject,
     serve_action,
     serve_list,
 )
-from mulin.core.workbench.action_pages import requested_action
+from mulin.core.workbench.action_pages import get_requested_action
 
 TITLE, CARRY = _("居民留言"), _("登记为诉求")
 STATES = {"open": _("未登记"), "carried": _("已登记为诉求")}
@@ -47,7 +47,7 @@ class ConsentForm(TokenForm):
 
 
 def _carry_on(request: Request, row: SurveyWords, form: forms.Form) -> None:
-    place = communities().filter(path=row.answer.place_path).first()
+    place = list_communities().filter(path=row.answer.place_path).first()
     if place is None:
         raise Http404
     speaker = Speaker(person=row.answer.person, name=row.answer.name)
@@ -77,14 +77,14 @@ def _filter_states(rows: QuerySet[SurveyWords], ticked: list[str]) -> QuerySet[S
     return rows.filter(voice="") if "open" in ticked else rows.exclude(voice="")
 
 
-@page(verb="voice.read", post=True)
+@declare_page_access(verb="voice.read", post=True)
 def list_comments(request: Request, number: str) -> HttpResponse:
     """List a survey's comments or turn one into a voice; comments are private, so there is no export."""
     one = get_survey(request, number)
     rows = asking.words(request.viewer, one)
-    if requested_action(request, "carry") == "carry":
+    if get_requested_action(request, "carry") == "carry":
         row = _find_comment(request, rows)
-        subject = Subject(
+        subject = ActionSubject(
             title=TITLE,
             url=request.path,
             parent=link_survey(one),
@@ -98,7 +98,7 @@ def list_comments(request: Request, number: str) -> HttpResponse:
         title=TITLE,
         parent=link_survey(one),
         rows=rows,
-        views=[ListView(_("全部")), *(ListView(label, f"?state={code}") for code, label in STATES.items())],
+        views=[ListTab(_("全部")), *(ListTab(label, f"?state={code}") for code, label in STATES.items())],
         filters=[
             SearchFilter(_("留言内容"), ["text"]),
             ChoiceFilter("state", _("状态"), STATES.items(), apply=_filter_states),

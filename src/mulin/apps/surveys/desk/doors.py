@@ -22,17 +22,18 @@ from mulin.apps.surveys.models import Invitation, Survey
 from mulin.apps.surveys.paper import forms_pdf
 from mulin.apps.surveys.queries import frame as frames
 from mulin.apps.surveys.table import door_table
-from mulin.core.fields import WholeField
+from mulin.core.fields import WholeNumberField
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.list_filters import build_place_filter
 from mulin.core.places.models import Place
-from mulin.core.places.queries import communities, community_title
-from mulin.core.records.days import local_day
-from mulin.core.refusals import need
-from mulin.core.submit import press
+from mulin.core.places.queries import get_community_title, list_communities
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require
+from mulin.core.submit import refusal_as_message
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     BulkAction,
     Cell,
     ChoiceFilter,
@@ -40,13 +41,12 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
-    Subject,
     serve_action,
     serve_list,
 )
-from mulin.core.workbench.action_pages import requested_action
+from mulin.core.workbench.action_pages import get_requested_action
 
 BATCH, LARGEST_RUN = 30, 60  # questionnaires in one batch of the list; in any one print run
 ANSWERED = Invitation.Outcome.ANSWERED
@@ -76,7 +76,7 @@ class CopiesForm(PaperForm):
 
     what = forms.CharField(widget=forms.HiddenInput(), max_length=20, initial="counter")
     place = forms.CharField(label=_("社区"), max_length=120)
-    copies = WholeField(label=_("份数"), required=False, min_value=1, max_value=LARGEST_RUN, initial=1)
+    copies = WholeNumberField(label=_("份数"), required=False, min_value=1, max_value=LARGEST_RUN, initial=1)
 
     def __init__(self, *sent: Any, places: Sequence[Place]) -> None:
         super().__init__(*sent)
@@ -86,16 +86,16 @@ class CopiesForm(PaperForm):
 def _list_counters(viewer: Viewer, one: Survey) -> list[Place]:
     """Return the communities in which the worker may hand out a questionnaire."""
     return list(
-        communities().filter(viewer.build_scope_filter("voice.record", "path"), path__startswith=one.place_path)
+        list_communities().filter(viewer.build_scope_filter("voice.record", "path"), path__startswith=one.place_path)
     )
 
 
 def _print_forms(request: Request, one: Survey, rows: Sequence[Invitation], form: forms.Form) -> HttpResponse:
     waiting = [row for row in rows if row.outcome != ANSWERED]
-    need(waiting, str(_("这些住户都已回收，没有要打印的问卷。")))
-    need(len(waiting) <= LARGEST_RUN, _("一次最多打印 %(n)s 份。") % {"n": LARGEST_RUN})
+    require(waiting, str(_("这些住户都已回收，没有要打印的问卷。")))
+    require(len(waiting) <= LARGEST_RUN, _("一次最多打印 %(n)s 份。") % {"n": LARGEST_RUN})
     large = form.cleaned_data["paper"] == "large"
-    return forms_pdf(request, one, waiting, large=large, today=local_day(timezone.now()))
+    return forms_pdf(request, one, waiting, large=large, today=to_local_date(timezone.now()))
 
 
 def _record_visit(request: Request, rows: QuerySet[Invitation]) -> HttpResponse:
@@ -106,7 +106,7 @@ def _record_visit(request: Request, rows: QuerySet[Invitation]) -> HttpResponse:
     except (Invitation.DoesNotExist, ValidationError, ValueError, OverflowError) as unknown:
         raise Http404 from unknown
     outcome = request.POST.get("outcome") or request.GET.get("result", "")
-    with press(request):
+    with refusal_as_message(request):
         sampling.visit(pk=row.pk, outcome=outcome, by=request.viewer, now=timezone.now())
     back = request.POST.get("back", request.get_full_path())
     # Follow `back` only to this same page, so that it cannot be used as an open redirect.
@@ -121,17 +121,17 @@ def _build_visit_column(path: str, outcome: str) -> Column:
     return Column(_("记为%(outcome)s") % {"outcome": OUTCOMES[outcome]}, build_button)
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def doors(request: Request, number: str) -> HttpResponse:
     """List a survey's sampled households, with buttons that record each visit's outcome."""
     viewer, one = request.viewer, get_survey(request, number)
     drawn, places, is_open = frames.doors(viewer, one), _list_counters(viewer, one), one.state == Survey.State.OPEN
-    if request.method == "POST" and not requested_action(request):
+    if request.method == "POST" and not get_requested_action(request):
         return _record_visit(request, drawn)
 
     def name_door(row: Invitation) -> Cell:
         door = row.household.door.title if row.household and row.household.door else row.place_path
-        return Cell(door, note=community_title(row.place_path) if len(places) > 1 else "")
+        return Cell(door, note=get_community_title(row.place_path) if len(places) > 1 else "")
 
     def build_printing(ticked: list[Invitation]) -> Action:
         return Action(_("打印问卷"), partial(_print_forms, request, one, ticked), PaperForm, success="")
@@ -141,7 +141,7 @@ def doors(request: Request, number: str) -> HttpResponse:
         title=_("样本户"),
         parent=link_survey(one),
         rows=drawn,
-        views=[ListView(_("全部")), *(ListView(label, f"?outcome={code}") for code, label in OUTCOMES.items())],
+        views=[ListTab(_("全部")), *(ListTab(label, f"?outcome={code}") for code, label in OUTCOMES.items())],
         filters=[
             SearchFilter(_("门牌"), ["household__door__name"]),
             ChoiceFilter("outcome", _("回收情况"), OUTCOMES.items()),
@@ -163,11 +163,11 @@ def doors(request: Request, number: str) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def forms_run(request: Request, number: str) -> HttpResponse:
     """Print a batch of the sample's questionnaires, or copies with new codes for a counter or meeting."""
     viewer, one = request.viewer, get_survey(request, number)
-    subject = Subject(title=_("样本户"), url=reverse("surveys:doors", args=[number]), parent=link_survey(one))
+    subject = ActionSubject(title=_("样本户"), url=reverse("surveys:doors", args=[number]), parent=link_survey(one))
     if one.state != Survey.State.OPEN:
         if request.method == "POST":
             raise Http404

@@ -10,7 +10,7 @@ from mulin.apps.surveys.models import Invitation, Survey
 from mulin.core import gate
 from mulin.core.pages import Request
 from mulin.core.places.queries import NAMES
-from mulin.core.retelling import retold
+from mulin.core.retelling import translate_stored_text
 from mulin.core.workbench import Cell, Link
 
 TITLE = pgettext_lazy("menu", "问卷调查")
@@ -31,9 +31,13 @@ OUTCOMES = {
 
 def get_survey(request: Request, number: str, purpose: str = "desk") -> Survey:
     """Return the survey with a number, raising 404 unless the viewer works with it."""
-    return gate.get(Survey.objects.select_related("thread", "place"), request.viewer, purpose, thread__number=number)
+    return gate.get_visible_or_404(
+        Survey.objects.select_related("thread", "place"), request.viewer, purpose, thread__number=number
+    )
 
 
 def link_survey(one: Survey) -> Link:
     """Return the link to a survey's staff page."""
-    return Link(retold(one.title, NAMES.translate_name), reverse("surveys:desk", args=[one.thread.number]))
+    return Link(
+        translate_stored_text(one.title, NAMES.translate_name), reverse("surveys:desk", args=[one.thread.number])
+    )

@@ -22,12 +22,12 @@ from mulin.apps.surveys.queries import export
 from mulin.apps.surveys.queries import frame as frames
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.core import gate
-from mulin.core.csv_export import as_csv
-from mulin.core.exports import NOBODY, as_download
-from mulin.core.fields import DayField, WholeField
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import communities
-from mulin.core.records.days import local_day
+from mulin.core.csv_export import build_csv
+from mulin.core.exports import NOBODY, mark_as_download
+from mulin.core.fields import DayField, WholeNumberField
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import list_communities
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, Link, Record, serve_record
 
 
@@ -39,7 +39,7 @@ class DrawForm(forms.Form):
         max_length=120,
         help_text=gettext_lazy("任意一句话，先公布，次日与当日校验码一起用于抽样，谁也挑不了户"),
     )
-    total = WholeField(
+    total = WholeNumberField(
         label=gettext_lazy("样本量（户）"),
         min_value=1,
         max_value=sampling.MOST,
@@ -65,7 +65,7 @@ class FiguresForm(forms.Form):
 
 def _known(survey: Survey) -> dict[str, Any]:
     """Tabulate the population figures used for weighting, by community and age group, with their sources."""
-    figures, places = asking.population(survey), {place.path: place for place in communities()}
+    figures, places = asking.population(survey), {place.path: place for place in list_communities()}
     counts: dict[str, dict[str, int]] = {}
     for row in figures:
         counts.setdefault(row.place_path, {})[row.age] = row.count
@@ -101,7 +101,7 @@ def _build_actions(request: Request, one: Survey) -> dict[str, Action]:
         "draw": Action(
             _("按公布的办法抽样"),
             partial(draw, sampling.draw),
-            offered=undrawn and one.seed_on is not None and one.seed_on < local_day(now),
+            offered=undrawn and one.seed_on is not None and one.seed_on < to_local_date(now),
             note=_("名单抽出后不能更换。"),
             success="",
         ),
@@ -122,11 +122,11 @@ def _build_actions(request: Request, one: Survey) -> dict[str, Action]:
     }
 
 
-@page(verb=RUN, post=True)
+@declare_page_access(verb=RUN, post=True)
 def sample(request: Request, number: str) -> HttpResponse:
     """Show the state of a survey's sample, or serve one of the sampling actions."""
     one = get_survey(request, number)
-    gate.need(request.viewer, RUN, one)
+    gate.require_permission(request.viewer, RUN, one)
     actions = _build_actions(request, one)
     record = Record(
         title=_("抽样"),
@@ -150,17 +150,17 @@ def sample(request: Request, number: str) -> HttpResponse:
     )
 
 
-@page(verb=RUN)
+@declare_page_access(verb=RUN)
 def answers_file(request: Request, number: str) -> HttpResponse:
     """Serve a survey's published results as CSV, without the figures that the page suppresses."""
     one = get_survey(request, number, "export")
-    response = HttpResponse(as_csv(export.table(one)), content_type="text/csv; charset=utf-8")
-    return as_download(response, f"{one.thread.number}.csv", discloses=NOBODY)
+    response = HttpResponse(build_csv(export.table(one)), content_type="text/csv; charset=utf-8")
+    return mark_as_download(response, f"{one.thread.number}.csv", discloses=NOBODY)
 
 
-@page(verb=RUN)
+@declare_page_access(verb=RUN)
 def codebook(request: Request, number: str) -> HttpResponse:
     """Serve the codebook that explains the columns of a survey's CSV."""
     one = get_survey(request, number, "export")
     response = HttpResponse(export.codebook(one), content_type="text/markdown; charset=utf-8")
-    return as_download(response, f"{one.thread.number}-codebook.md", discloses=NOBODY)
+    return mark_as_download(response, f"{one.thread.number}-codebook.md", discloses=NOBODY)

@@ -20,8 +20,8 @@ from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.paper import written
 from mulin.apps.surveys.queries import surveys as asking
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
-from mulin.core.submit import status, submit
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.submit import get_form_status_code, refusal_as_form_error
 
 ROWS = 30
 STILL_THERE = timedelta(hours=18)  # a stack begun in the afternoon and finished the next morning
@@ -43,7 +43,7 @@ def stack_of_form(request: Request, text: str) -> HttpResponse | None:
     return redirect(f"{at}#{code}")
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def new_stack(request: Request, number: str) -> HttpResponse:
     """Start a new stack of paper questionnaires to type in."""
     one = get_survey(request, number)
@@ -52,7 +52,7 @@ def new_stack(request: Request, number: str) -> HttpResponse:
     return redirect("surveys:desk", number=one.thread.number)
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def stack(request: Request, number: str, stack: uuid.UUID) -> HttpResponse:
     """Type in questionnaires one after another by keyboard; the channel carries over to the next."""
     viewer, one = request.viewer, get_survey(request, number)
@@ -63,7 +63,7 @@ def stack(request: Request, number: str, stack: uuid.UUID) -> HttpResponse:
     if request.method == "POST":
         if form.is_valid():
             data = form.cleaned_data
-            with submit(form, "code") as tried:
+            with refusal_as_form_error(form, "code") as tried:
                 kept = answers.answer(
                     number=number,
                     code=data["code"],
@@ -90,4 +90,4 @@ def stack(request: Request, number: str, stack: uuid.UUID) -> HttpResponse:
     shown = Paginator(rows.prefetch_related("words"), ROWS).get_page(request.GET.get("page"))
     past_last_day = one.state == Survey.State.OPEN and one.closes_on < timezone.localdate()
     context = {"survey": one, "form": form, "page": shown, "past_last_day": past_last_day}
-    return render(request, "surveys/stack.html", context, status=status(request))
+    return render(request, "surveys/stack.html", context, status=get_form_status_code(request))

@@ -32,13 +32,13 @@ from mulin.apps.surveys.table import survey_table
 from mulin.core import gate
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.language import short_day
-from mulin.core.pages import Request, page
+from mulin.core.language import format_short_date
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
-from mulin.core.places.queries import COMMUNITIES, places_for
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import lines_of
-from mulin.core.submit import press
+from mulin.core.places.queries import COMMUNITIES, list_permitted_places
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import load_thread_entries
+from mulin.core.submit import refusal_as_message
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -48,7 +48,7 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
     SearchFilter,
     TimelineItem,
@@ -79,7 +79,9 @@ def _build_list_actions(viewer: Viewer) -> dict[str, Action]:
         actions["new"] = Action(
             _("新增问卷"),
             begin,
-            partial(PlanForm, places=places_for(viewer, RUN), initial={"opens_on": local_day(timezone.now())}),
+            partial(
+                PlanForm, places=list_permitted_places(viewer, RUN), initial={"opens_on": to_local_date(timezone.now())}
+            ),
             note=_("先存为草稿，居民看不到。下一步添加题目。"),
             button=_("保存草稿"),
             icon="plus",
@@ -87,14 +89,14 @@ def _build_list_actions(viewer: Viewer) -> dict[str, Action]:
     return actions
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def survey_list(request: Request) -> HttpResponse:
     """List the surveys that the viewer works with, or create one."""
     returned = Count("answers", filter=Q(answers__replaced_at=None))
     listing = Listing(
         title=TITLE,
         rows=asking.surveys(request.viewer, "desk").annotate(returned=returned),
-        views=[ListView(_("全部")), *(ListView(str(cell.text), f"?state={code}") for code, cell in STATES.items())],
+        views=[ListTab(_("全部")), *(ListTab(str(cell.text), f"?state={code}") for code, cell in STATES.items())],
         filters=[
             SearchFilter(_("标题或编号"), ["title", "thread__number"], storable=True),
             ChoiceFilter("state", _("状态"), [(code, str(cell.text)) for code, cell in STATES.items()]),
@@ -150,12 +152,12 @@ def _list_steps(one: Survey, questions: int) -> list[tuple[str, str, str]]:
     way = [(_("设计题目"), told, bool(questions))]
     if drawn or not over:
         way += [
-            (_("公布抽样办法"), short_day(day) if day else "", bool(one.seed)),
+            (_("公布抽样办法"), format_short_date(day) if day else "", bool(one.seed)),
             (_("次日抽样"), _("从 %(n)s 户中抽取") % {"n": drawn} if drawn else "", bool(drawn)),
         ]
     way += [
-        (_("开始调查"), short_day(one.opens_on), begun),
-        (_("结束回收"), short_day(one.closes_on), over),
+        (_("开始调查"), format_short_date(one.opens_on), begun),
+        (_("结束回收"), format_short_date(one.closes_on), over),
         (_("公布结果"), "", one.state == Survey.State.PUBLISHED),
     ]
     now = next((place for place, (_name, _note, done) in enumerate(way) if not done), len(way))
@@ -166,7 +168,7 @@ def _list_steps(one: Survey, questions: int) -> list[tuple[str, str, str]]:
 
 
 def _build_timeline(one: Survey) -> list[TimelineItem]:
-    told = [(line.at, *tell(line)) for line in lines_of(one.thread) if line.verb in TELL]
+    told = [(line.at, *tell(line)) for line in load_thread_entries(one.thread) if line.verb in TELL]
     return [TimelineItem(at, title, text=text) for at, title, text in reversed(told)]
 
 
@@ -230,13 +232,13 @@ def _choose_next_step(one: Survey, actions: dict[str, Action], links: dict[str, 
     if one.state == Survey.State.DRAFT:
         return "add" if not actions["open"].offered else "open" if one.frame_counts else links["sample"]
     if one.state == Survey.State.OPEN:
-        return "close" if one.closes_on < local_day(timezone.now()) else ""
+        return "close" if one.closes_on < to_local_date(timezone.now()) else ""
     if actions["publish"].offered:
         return Link(_("预览结果"), reverse("surveys:preview", args=[one.thread.number]), "eye")
     return "final"
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def survey(request: Request, number: str) -> HttpResponse:
     """Show a survey's staff page, or serve one of its actions."""
     one = get_survey(request, number)
@@ -246,11 +248,11 @@ def survey(request: Request, number: str) -> HttpResponse:
     return serve_record(request, _build_record(request, one), actions, next_step=next_step, links=links.values())
 
 
-@page(verb=RUN, post=True)
+@declare_page_access(verb=RUN, post=True)
 def act(request: Request, number: str, what: str) -> HttpResponse:
     """Serve a survey's actions that have no form fields at their legacy URLs."""
     one = get_survey(request, number)
-    gate.need(request.viewer, RUN, one)
+    gate.require_permission(request.viewer, RUN, one)
     if what not in FIELDLESS:
         raise Http404
     if request.method != "POST":
@@ -258,11 +260,11 @@ def act(request: Request, number: str, what: str) -> HttpResponse:
     return serve_action(request, _build_record(request, one), build_actions(request, one)[what])
 
 
-@page(verb=RUN, post=True)
+@declare_page_access(verb=RUN, post=True)
 def change(request: Request, number: str) -> HttpResponse:
     """Edit a draft survey's plan, or an open survey's closing day or the wording of one question."""
     one = get_survey(request, number)
-    gate.need(request.viewer, RUN, one)
+    gate.require_permission(request.viewer, RUN, one)
     question = request.POST.get("question") or request.GET.get("question")
     name = "edit" if one.state == Survey.State.DRAFT else "wording" if question else "extend"
     action = build_actions(request, one)[name]
@@ -273,13 +275,13 @@ def change(request: Request, number: str) -> HttpResponse:
     )
 
 
-@page(verb=RUN)
+@declare_page_access(verb=RUN)
 def preview(request: Request, number: str) -> HttpResponse:
     """Show a closed survey's results as they will be published, to those who run it."""
     one = get_survey(request, number)
-    gate.need(request.viewer, RUN, one)
+    gate.require_permission(request.viewer, RUN, one)
     if one.state == Survey.State.CLOSED and not asking.reopens_until(one, timezone.now()):
-        with press(request):
+        with refusal_as_message(request):
             one.results = canon.dumps(asking.results(one))  # not saved
             return render(request, "surveys/preview.html", {"survey": one, **page_of(one)})
     return redirect("surveys:desk", number=one.thread.number)

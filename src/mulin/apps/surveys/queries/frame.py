@@ -11,11 +11,11 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.surveys.models import Invitation, Survey
-from mulin.core.exports import Disclosure, uuids_in
+from mulin.core.exports import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import community_path
+from mulin.core.places.queries import get_community_path
 
 SCATTERED = "other"
 
@@ -30,7 +30,7 @@ def frame(path: str, *, last: int = 0) -> dict[str, list[str]]:
     found: dict[str, list[str]] = defaultdict(list)
     for name, door in rows.order_by("pk").values_list("uuid", "door__path"):
         part = "/".join(door.split("/")[:3]) + "/"
-        found[f"{community_path(door)}|{kinds.get(part, SCATTERED)}"].append(str(name))
+        found[f"{get_community_path(door)}|{kinds.get(part, SCATTERED)}"].append(str(name))
     return dict(found)
 
 
@@ -76,4 +76,4 @@ def doors(viewer: Viewer, survey: Survey) -> QuerySet[Invitation]:
 def households_in(invitations: QuerySet[Invitation]) -> Disclosure:
     """Build the disclosure record for an export of invitations: everybody who lives in those households."""
     people = Person.objects.filter(household__in=invitations.order_by().values("household"), left_on=None)
-    return Disclosure(uuids_in(people, "uuid"), "door", gettext_noop("上门做问卷"))
+    return Disclosure(iter_column_uuids(people, "uuid"), "door", gettext_noop("上门做问卷"))

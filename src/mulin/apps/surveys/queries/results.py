@@ -16,7 +16,7 @@ from mulin.core import gate, priorities
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.places.queries import COMMUNITIES
-from mulin.core.priorities import Priorities
+from mulin.core.priorities import BudgetResult
 
 WORTH_SAYING = 10  # thousandths the weights may miss a known figure by without a word
 
@@ -62,7 +62,7 @@ class Shown:
     n: int | None
     lines: list[Line]
     crosses: list[Cross]
-    first: Priorities | None = None  # of a budget, in place of bars
+    first: BudgetResult | None = None  # of a budget, in place of bars
     verdicts: list[tuple[str, list[tuple[str, str]]]] = field(default_factory=list)  # heading: statement, figures
 
     @property
@@ -169,13 +169,15 @@ def _verdicts(plain: dict[str, Any], asked: rules.Question) -> list[tuple[str, l
     return [(heading, those) for heading, those in found if those]
 
 
-def _first(plain: dict[str, Any], asked: rules.Question) -> Priorities:
-    return priorities.worded(asked.label, asked.options, spending.outcome(asked, plain["budget"]), asked.unit)
+def _first(plain: dict[str, Any], asked: rules.Question) -> BudgetResult:
+    return priorities.build_budget_result(
+        asked.label, asked.options, spending.outcome(asked, plain["budget"]), asked.unit
+    )
 
 
-def spent(number: str, viewer: Viewer) -> list[Priorities]:
+def spent(number: str, viewer: Viewer) -> list[BudgetResult]:
     """Return the published results of a survey's budget questions, for other apps."""
-    survey = gate.visible(Survey.objects.filter(thread__number=number), viewer, "read").first()
+    survey = gate.filter_visible(Survey.objects.filter(thread__number=number), viewer, "read").first()
     return [one.first for one in shown(survey) if one.first] if survey else []
 
 

@@ -30,7 +30,7 @@ FINAL = "survey_final"
 
 def surveys(viewer: Viewer, purpose: str = "list") -> QuerySet[Survey]:
     """Return the surveys that a viewer may see, open ones first."""
-    rows = gate.visible(Survey.objects.select_related("thread", "place"), viewer, purpose)
+    rows = gate.filter_visible(Survey.objects.select_related("thread", "place"), viewer, purpose)
     order = {state: place for place, state in enumerate(("open", "draft", "closed", "published"))}
     return rows.annotate(rank=_rank(order)).order_by("rank", "-closes_on", "-pk")
 
@@ -86,7 +86,7 @@ def reopens_until(survey: Survey, now: datetime) -> datetime | None:
 
     Nobody sees results meanwhile: two results, before and after one more form, would reveal that form.
     """
-    end = way_back.until(survey.closed_at, now) if survey.state == Survey.State.CLOSED else None
+    end = way_back.find_undo_deadline(survey.closed_at, now) if survey.state == Survey.State.CLOSED else None
     return end if end and not survey.thread.entries.filter(verb=FINAL).exists() else None
 
 

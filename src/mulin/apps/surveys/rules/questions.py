@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.rules.words import tidy
 from mulin.core import costs, typed
-from mulin.core.refusals import Refusal, need
+from mulin.core.refusals import Refusal, require
 
 ONE, MANY, SCALE, NUMBER, RANK, TEXT = "one", "many", "scale", "number", "rank", "text"
 BUDGET, AGREE = "budget", "agree"
@@ -59,7 +59,7 @@ class Question:
         if self.kind != BUDGET:
             return list(self.options)
         return [
-            _("%(name)s（%(title)s）") % {"name": name, "title": costs.said(cost, self.unit)}
+            _("%(name)s（%(title)s）") % {"name": name, "title": costs.format_amount(cost, self.unit)}
             for name, cost in zip(self.options, self.costs, strict=True)
         ]
 
@@ -113,14 +113,14 @@ def check(asked: Question, before: Sequence[Question]) -> None:
         if len(set(asked.options)) != len(asked.options):
             raise Refusal(_("有两个选项是一样的。"))
     both = asked.kind == SCALE and len(asked.ends) == len({*asked.ends} - {""}) == 2
-    need(both or not asked.ends, _("1 分和 5 分是什么意思，两头都要写，不能一样。"))
+    require(both or not asked.ends, _("1 分和 5 分是什么意思，两头都要写，不能一样。"))
     if asked.kind == BUDGET:
-        need(asked.rule in {TICKS, SHARES}, _("请选按哪种办法定。"))
-        costs.check(list(zip(asked.options, asked.costs, strict=True)), asked.money, asked.unit)
+        require(asked.rule in {TICKS, SHARES}, _("请选按哪种办法定。"))
+        costs.validate_costed_options(list(zip(asked.options, asked.costs, strict=True)), asked.money, asked.unit)
     if asked.kind in {BUDGET, AGREE}:
         long = sum(one.kind in {BUDGET, AGREE} for one in before)
-        need(long < MOST_LONG, _("“先办哪几样”和“同意不同意”的题，合起来最多 %(n)s 道。") % {"n": MOST_LONG})
-    need(not (asked.when and asked.kind in {BUDGET, AGREE}), _("这种题每个人都要问，不能看前面怎么答。"))
+        require(long < MOST_LONG, _("“先办哪几样”和“同意不同意”的题，合起来最多 %(n)s 道。") % {"n": MOST_LONG})
+    require(not (asked.when and asked.kind in {BUDGET, AGREE}), _("这种题每个人都要问，不能看前面怎么答。"))
     if asked.most > len(asked.options):
         raise Refusal(_("最多选几个，不能比选项还多。"))
     _check_condition(asked, before)
@@ -157,7 +157,7 @@ def whole(text: str) -> int | None:
     (None, None, None)
     """
     try:
-        number = typed.whole(text)
+        number = typed.parse_int(text)
     except Refusal:
         return None
     return None if number < 0 else number
@@ -203,7 +203,7 @@ def _numbers(asked: Question, raw: str | Sequence[str]) -> list[int]:
     parts = [raw] if isinstance(raw, str) else list(raw)
     text = unicodedata.normalize("NFKC", " ".join(parts)).translate(str.maketrans("①②③④⑤⑥⑦⑧⑨", "123456789"))
     if asked.kind in {*SEVERAL, RANK}:
-        _need_no_range(typed.plain(text), asked.top)
+        _need_no_range(typed.normalize_input(text), asked.top)
     pieces = [piece for piece in re.split(r"[\s,、.。;/+-]+", text) if piece]
     if len(pieces) == 1 and pieces[0].isdecimal() and len(pieces[0]) > 1 and asked.top <= 9:
         pieces = list(pieces[0])
@@ -221,7 +221,7 @@ def _numbers(asked: Question, raw: str | Sequence[str]) -> list[int]:
 
 def _marks(asked: Question, raw: str | Sequence[str]) -> list[int]:
     """Parse one digit per statement, refusing a wrong count because a missing digit would shift the rest."""
-    text = re.sub(r"[\s,、.;/]", "", typed.plain("".join(raw)))
+    text = re.sub(r"[\s,、.;/]", "", typed.normalize_input("".join(raw)))
     if wrong := re.search("[^0-3]", text):
         why = _("第 %(n)s 个字打的是“%(typed)s”。只能打这四个数：1 同意，2 不同意，3 说不好，空着的打 0。")
         raise Refusal(why % {"n": wrong.start() + 1, "typed": wrong[0]})

@@ -16,7 +16,7 @@ from mulin.engines import budget
 
 def announced(asked: Question) -> str:
     """Describe how a budget question will be decided, as the survey's page and forms state in advance."""
-    money = {"money": costs.said(asked.money, asked.unit)}
+    money = {"money": costs.format_amount(asked.money, asked.unit)}
     if asked.rule == SHARES:
         how = _(
             "一共 %(money)s，按“人人一份”定：平分给每份答卷，一项由勾它的人用自己的份额凑，凑得齐的里面，"

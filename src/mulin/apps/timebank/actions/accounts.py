@@ -19,9 +19,9 @@ from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.ages import compute_age
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day
-from mulin.core.records.locking import save_locked
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.locking import bulk_save_locked_rows
+from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import Command, Posted, Refused, Result, Settings, in_force
 
 VERB = "hours.keep"
@@ -37,12 +37,12 @@ def need_here(person: Person, other: Person | None = None) -> None:
             _("%(name)s已经不在这里住了，卡不能再用。剩下的时间由社区窗口注销时转给亲属；没有亲属的，进公益时间池。")
             % {"name": person.name}
         )
-    need(other is None or other.left_on is None, _("对方已经不在这里住了，时间转不过去。"))
+    require(other is None or other.left_on is None, _("对方已经不在这里住了，时间转不过去。"))
 
 
 def need_another(by: Viewer, *people: Person | None) -> None:
     """Refuse a worker who would decide about their own card or their own help."""
-    need(not took_part(by, {str(one.uuid) for one in people if one}), _("这件事和您自己有关，要请同事来办。"))
+    require(not took_part(by, {str(one.uuid) for one in people if one}), _("这件事和您自己有关，要请同事来办。"))
 
 
 def need_age(person: Person, at: datetime) -> None:
@@ -50,10 +50,10 @@ def need_age(person: Person, at: datetime) -> None:
     rules = in_force(book.policies(), book.seconds(at))
     if rules is None or not rules.redeem_age:
         return
-    age = compute_age(person, local_day(at))
+    age = compute_age(person, to_local_date(at))
     if age is None:
         raise Refusal(_("兑换要看年龄，登记里还没有出生年份，请先到社区窗口补上。"))
-    need(age >= rules.redeem_age, refusal("age", f"from={rules.redeem_age}"))
+    require(age >= rules.redeem_age, refusal("age", f"from={rules.redeem_age}"))
 
 
 def carry_out(commands: Sequence[Command], *, now: datetime, again: bool = False) -> list[Result]:
@@ -87,7 +87,7 @@ def holders_of(people: Iterable[Person], *, by: Viewer, now: datetime) -> dict[i
         return found
     for row in fresh:
         row.account = number_of(row.pk)
-    save_locked(fresh, ["account"])
+    bulk_save_locked_rows(fresh, ["account"])
     openings = [
         Command(
             f"open-{row.account}",
@@ -111,7 +111,7 @@ def holder_for(person: Person, *, by: Viewer, now: datetime) -> Holder:
 
 def switch(*, row: Holder, kind: str, by: Viewer, now: datetime) -> None:
     """Freeze a time-bank account during an inquiry, or thaw it; `closing.close` closes it."""
-    gate.need(by, VERB, row)
+    gate.require_permission(by, VERB, row)
     if kind == "thaw":
         need_here(row.person)
         need_another(by, row.person)
@@ -126,11 +126,11 @@ def replace_card(*, row: Holder, lost: int, by: Viewer, now: datetime) -> Holder
 
     The account and its savings stay; a repeated submission changes nothing.
     """
-    gate.need(by, VERB, row)
+    gate.require_permission(by, VERB, row)
     with transaction.atomic():
         row = Holder.objects.select_for_update().get(pk=row.pk)
         need_here(row.person)
-        need(Account.objects.get(pk=row.account).status != "closed", _("这张卡已经注销。"))
+        require(Account.objects.get(pk=row.account).status != "closed", _("这张卡已经注销。"))
         if row.number == lost:
             report = LostCard.objects.create(holder=row, number=lost, reported_at=now, reported_by=by.ref)
             row.card = number_of(REPLACED + report.pk)

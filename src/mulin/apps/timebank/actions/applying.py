@@ -17,10 +17,10 @@ from mulin.apps.timebank.rules.sentences import spoken
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.places.normal import tidy
-from mulin.core.places.permission import need_at
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.refusals import Refusal, need
+from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import Command
 
 Kind, State = Application.Kind, Application.State
@@ -43,15 +43,15 @@ def apply(
 ) -> Application:
     """Record an application to change a time-bank card; somebody who did not enter it decides."""
     if str(person.uuid) != by.person or kind in SETTLING:
-        need_at(by, VERB, person.place_path)
-    need(kind in Kind.values, _("请选要做什么。"))
+        require_permission_at(by, VERB, person.place_path)
+    require(kind in Kind.values, _("请选要做什么。"))
     _need_here(kind, person, to)
-    need(minutes > 0 or kind == Kind.CLOSE, _("时间要多于 0 分钟。"))
+    require(minutes > 0 or kind == Kind.CLOSE, _("时间要多于 0 分钟。"))
     if kind == Kind.GIFT or to is not None:
-        need(to is not None and relation in Relation.values, _("请写转给谁，是持卡人的什么人。"))
-        need(to != person, _("不能转给自己。"))
+        require(to is not None and relation in Relation.values, _("请写转给谁，是持卡人的什么人。"))
+        require(to != person, _("不能转给自己。"))
     with transaction.atomic():
-        earlier = idempotency.claim(key, now=now)
+        earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
             return Application.objects.get(uuid=earlier)
         if Application.objects.filter(person=person, state=State.ASKED).count() >= MOST_OPEN:
@@ -65,19 +65,19 @@ def apply(
             minutes=minutes,
             to=to,
             relation=relation if to else "",
-            words=tidy(words)[:200],
+            words=collapse_whitespace(words)[:200],
             service=service,
             asked_at=now,
             entered_by=known_as(by),
         )
-        idempotency.settle(key, str(row.uuid))
+        idempotency.store_form_token_result(key, str(row.uuid))
     return row
 
 
 def _need_here(kind: str, person: Person, to: Person | None) -> None:
     """Refuse to use a departed person's card, while still allowing it to be settled and closed."""
     if kind in SETTLING:
-        need(to is None or to.left_on is None, _("对方已经不在这里住了，时间转不过去。"))
+        require(to is None or to.left_on is None, _("对方已经不在这里住了，时间转不过去。"))
     else:
         need_here(person, to)
 
@@ -91,7 +91,7 @@ def had_part(row: Application, by: Viewer) -> bool:
 def _taken(row: Application, by: Viewer) -> Application:
     rows = Application.objects.select_for_update(of=("self",)).select_related("person", "to")
     row = rows.get(pk=row.pk)
-    gate.need(by, VERB, row)
+    gate.require_permission(by, VERB, row)
     if row.state == State.ASKED and had_part(row, by):
         raise Refusal(_("这件事是您记的，或者和您有关，要请另一位同事来定。"))
     return row
@@ -112,7 +112,7 @@ def _movement(row: Application, by: Viewer, now: datetime) -> Command:
             raise Refusal(_("对方的资料已经删除，转不过去。"))
         dst = holder_of(row.to, by=by, now=now).account
     elif row.kind == Kind.LAPSE:
-        need(row.minutes <= expired(hers, now), _("过期的没有那么多了，请重新核对。"))
+        require(row.minutes <= expired(hers, now), _("过期的没有那么多了，请重新核对。"))
     return Command(
         str(row.uuid),
         row.kind,
@@ -132,7 +132,7 @@ def agree(*, row: Application, by: Viewer, now: datetime) -> Application:
         row = _taken(row, by)
         if row.state == State.DONE:
             return row
-        need(row.state == State.ASKED, _("已经定了：没有同意。"))
+        require(row.state == State.ASKED, _("已经定了：没有同意。"))
         _need_here(row.kind, row.person, row.to)
         if row.kind == Kind.CLOSE:
             closing.close(row=holder_of(row.person, by=by, now=now), by=by, now=now, heir=row.to, relation=row.relation)
@@ -155,9 +155,9 @@ def decline(*, row: Application, why: str, by: Viewer, now: datetime) -> Applica
         row = _taken(row, by)
         if row.state == State.REFUSED:
             return row
-        need(row.state == State.ASKED, _("已经审核通过；记错了请在储蓄卡明细里冲正。"))
-        need(why.strip(), _("请写一句为什么，本人会看到。"))
-        row.state, row.why = State.REFUSED, tidy(why)[:200]
+        require(row.state == State.ASKED, _("已经审核通过；记错了请在储蓄卡明细里冲正。"))
+        require(why.strip(), _("请写一句为什么，本人会看到。"))
+        row.state, row.why = State.REFUSED, collapse_whitespace(why)[:200]
         row.decided_at, row.decided_by = now, known_as(by)
         row.save(update_fields=["state", "why", "decided_at", "decided_by"])
         notices.decided(row, now)

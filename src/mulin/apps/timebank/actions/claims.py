@@ -22,9 +22,9 @@ from mulin.core import gate
 from mulin.core.events import HelpConfirmed
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.places.queries import community_path
-from mulin.core.records.locking import save_locked
-from mulin.core.refusals import Refusal, need
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.locking import bulk_save_locked_rows
+from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import Command, Policy, Refused, Result, Visit, creditable, in_force
 
 __all__ = [
@@ -158,7 +158,7 @@ def _excused(row: Help) -> bool:
 def _decided(row: Help, result: Result, by: Viewer, now: datetime) -> None:
     """Copy the ledger's result onto a help row, and notify a recipient who paid from a card."""
     row.why = reviewed([result])
-    row.home_path = community_path(row.helper.place_path) if row.helper else ""
+    row.home_path = get_community_path(row.helper.place_path) if row.helper else ""
     row.state = State.HELD if row.why else State.CREDITED
     row.approver, row.decided_at = known_as(by), now
     if row.from_card:
@@ -175,7 +175,7 @@ def approve(*, row: Help, by: Viewer, now: datetime, new: bool = False) -> Help:
         row = take(row, by, VERB)
         if row.state in {State.CREDITED, State.HELD}:
             return row
-        need(row.state == State.CONFIRMED, _("还没有确认，不能审核。"))
+        require(row.state == State.CONFIRMED, _("还没有确认，不能审核。"))
         row.from_card = row.from_card and not new
         row.minutes = worth(row)
         booking = _booking(row, by, now, _accounts([row], by, now))
@@ -195,7 +195,7 @@ def approve_many(*, uuids: Sequence[UUID], by: Viewer, now: datetime) -> list[tu
         rows = Help.objects.select_for_update(of=("self",)).select_related("helper", "served").order_by("ended", "pk")
         pile = list(rows.filter(uuid__in=uuids, state=State.CONFIRMED))
         for row in pile:
-            gate.need(by, VERB, row)
+            gate.require_permission(by, VERB, row)
         accounts, policies = _accounts(pile, by, now), book.policies()
         for row in pile:
             row.minutes = worth(row, policies)
@@ -215,7 +215,7 @@ def approve_many(*, uuids: Sequence[UUID], by: Viewer, now: datetime) -> list[tu
             else:
                 _decided(row, result, by, now)
                 done.append(row)
-        save_locked(done, ["minutes", "why", "home_path", "state", "approver", "decided_at"])
+        bulk_save_locked_rows(done, ["minutes", "why", "home_path", "state", "approver", "decided_at"])
     return refused
 
 
@@ -251,8 +251,8 @@ def refuse(*, row: Help, why: str, by: Viewer, now: datetime) -> Help:
             return row
         need_another(by, row.helper, row.served)
         need_undisputed(row)
-        need(why.strip(), _("请填写原因，志愿者会看到。"))
-        need(row.state in {State.GIVEN, State.CONFIRMED}, _("已经审核通过；记错了请用“更正时间”或“更正人员”。"))
+        require(why.strip(), _("请填写原因，志愿者会看到。"))
+        require(row.state in {State.GIVEN, State.CONFIRMED}, _("已经审核通过；记错了请用“更正时间”或“更正人员”。"))
         row.state, row.why = State.REFUSED, why.strip()[:200]
         row.approver, row.decided_at = known_as(by), now
         row.save(update_fields=["state", "why", "approver", "decided_at"])

@@ -17,9 +17,9 @@ from mulin.apps.timebank.rules.people import bare, known_as, took_part
 from mulin.core.access.models import Login
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.core.places.normal import tidy
-from mulin.core.places.queries import street
-from mulin.core.refusals import Refusal, need
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.queries import find_subdistrict
+from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import Command, Settings
 
 FIRST = 10  # accounts 1 to 4 are those every ledger begins with
@@ -27,7 +27,7 @@ FIRST = 10  # accounts 1 to 4 are those every ledger begins with
 
 def keeps_street(viewer: Viewer) -> bool:
     """Return whether the viewer manages the time bank of the whole sub-district."""
-    place = street()
+    place = find_subdistrict()
     return place is not None and viewer.can(VERB, place.path)
 
 
@@ -49,7 +49,7 @@ def draw_up(*, by: Viewer, now: datetime) -> Clearing:
         if waiting is not None:
             raise Refusal(_("还有一张结算单等着同事核对，先把那一张办完。"))
         lines = {one.path: one.open for one in between.standing() if one.open}
-        need(lines, _("社区之间现在谁也不欠谁。"))
+        require(lines, _("社区之间现在谁也不欠谁。"))
         row = Clearing.objects.create(lines=canon.dumps(lines), drawn_by=known_as(by), drawn_at=now)
         Signature.objects.bulk_create(
             Signature(clearing=row, place=one) for one in Place.objects.filter(path__in=lines)
@@ -64,11 +64,11 @@ def sign(*, row: Clearing, path: str, by: Viewer, now: datetime, objection: str 
         line = row.signatures.filter(place__path=path).first() if path in signs_for(by) else None
         if line is None:
             raise Http404
-        need(row.agreed_at is None, _("已经结清，记进了账本。"))
-        need(not took_part(by, {row.drawn_by}), _("这张结算单是您做的，要请另一位同事来核对。"))
+        require(row.agreed_at is None, _("已经结清，记进了账本。"))
+        require(not took_part(by, {row.drawn_by}), _("这张结算单是您做的，要请另一位同事来核对。"))
         others = set(row.signatures.exclude(pk=line.pk).values_list("signed_by", flat=True))
-        need(not took_part(by, others), _("您已经替另一个社区签过了，这一边要请别的同事签。"))
-        line.objection, line.signed_by = tidy(objection)[:200], known_as(by)
+        require(not took_part(by, others), _("您已经替另一个社区签过了，这一边要请别的同事签。"))
+        line.objection, line.signed_by = collapse_whitespace(objection)[:200], known_as(by)
         line.signer, line.signed_at = Login.objects.filter(uuid=bare(by.ref)).first(), None if line.objection else now
         line.save()
     return line
@@ -85,8 +85,8 @@ def agree(*, row: Clearing, by: Viewer, now: datetime) -> Clearing:
             raise Refusal(_("这张结算单是您做的，要请另一位同事来核对。"))
         lines = list(row.signatures.select_related("place").order_by("place__path"))
         missing = _("、").join(line.place.title for line in lines if line.signed_at is None)
-        need(not missing, _("%(names)s还没有签，不能结清。") % {"names": missing})
-        need(not took_part(by, {line.signed_by for line in lines}), _("您替社区签过字，要请另一位同事来结清。"))
+        require(not missing, _("%(names)s还没有签，不能结清。") % {"names": missing})
+        require(not took_part(by, {line.signed_by for line in lines}), _("您替社区签过字，要请另一位同事来结清。"))
         commands = list[Command]()
         accounts = dict(Account.objects.filter(kind="partner").values_list("owner", "id"))
         for place, (path, minutes) in enumerate(sorted(between.lines_of(row).items())):
@@ -120,5 +120,5 @@ def discard(*, row: Clearing, by: Viewer, now: datetime) -> None:  # noqa: ARG00
     _need_street(by)
     with transaction.atomic():
         row = Clearing.objects.select_for_update().get(pk=row.pk)
-        need(row.agreed_at is None, _("已经结清了，不能作废。"))
+        require(row.agreed_at is None, _("已经结清了，不能作废。"))
         row.delete()

@@ -18,7 +18,7 @@ from mulin.apps.timebank.rules.sentences import spoken
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.refusals import Refusal, need
+from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import Command, in_force
 
 
@@ -33,12 +33,12 @@ def close(*, row: Holder, by: Viewer, now: datetime, heir: Person | None = None,
 
     Everything is posted together or not at all. What the heir may not store goes to the public pool.
     """
-    gate.need(by, VERB, row)
+    gate.require_permission(by, VERB, row)
     with transaction.atomic():
         row = Holder.objects.select_for_update().get(pk=row.pk)
         card = Account.objects.get(pk=row.account)
-        need(card.status != "closed", _("这张卡已经注销。"))
-        need(not card.held_in and not card.held_out, _("卡上还有一笔要再看一看，看完才能注销。"))
+        require(card.status != "closed", _("这张卡已经注销。"))
+        require(not card.held_in and not card.held_out, _("卡上还有一笔要再看一看，看完才能注销。"))
         open_ones = Help.objects.filter(state__in=[Help.State.GIVEN, Help.State.CONFIRMED])
         n = open_ones.filter(Q(helper=row.person) | Q(served=row.person, from_card=True)).count()
         if n:
@@ -65,7 +65,7 @@ def close(*, row: Holder, by: Viewer, now: datetime, heir: Person | None = None,
             say("repay", book.DEBT, card.owed)
         left, given = card.posted - card.owed, 0
         if heir is not None and left:
-            need(relation, _("请选是持卡人的什么人。"))
+            require(relation, _("请选是持卡人的什么人。"))
             other = holder_of(heir, by=by, now=now)
             space = _space(other, now)
             given = left if space is None else min(left, space)

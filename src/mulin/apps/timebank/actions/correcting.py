@@ -14,12 +14,12 @@ from mulin.apps.timebank.actions.accounts import VERB, carry_out, need_another
 from mulin.apps.timebank.actions.helping import need_times, take
 from mulin.apps.timebank.models import Help
 from mulin.apps.timebank.rules.people import known_as, took_part
-from mulin.core.access.actions.wrong_person import note_moved
-from mulin.core.events import HelpMoved, VisitMoved, publish
+from mulin.core.access.actions.wrong_person import record_person_correction
+from mulin.core.events import HelpMoved, VisitMoved, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.records.day_corrections import note_correction
-from mulin.core.refusals import need
+from mulin.core.records.day_corrections import record_date_correction
+from mulin.core.refusals import require
 from mulin.engines.ledger import Command
 
 State = Help.State
@@ -34,11 +34,11 @@ def correct(*, row: Help, began: datetime, ended: datetime, by: Viewer, now: dat
         if (row.began, row.ended) == (began, ended):
             return row
         _reopen(row, by, now)
-        note_correction(row, gettext_noop("开始时间"), row.began, began, ref=by.ref, now=now)
-        note_correction(row, gettext_noop("结束时间"), row.ended, ended, ref=by.ref, now=now)
+        record_date_correction(row, gettext_noop("开始时间"), row.began, began, ref=by.ref, now=now)
+        record_date_correction(row, gettext_noop("结束时间"), row.ended, ended, ref=by.ref, now=now)
         row.began, row.ended = began, ended
         row.save()
-        publish(HelpMoved(str(row.uuid), "", "", row.recorder, now, (began, ended), by.ref))
+        publish_event(HelpMoved(str(row.uuid), "", "", row.recorder, now, (began, ended), by.ref))
     return row
 
 
@@ -47,21 +47,21 @@ def correct_people(*, row: Help, helper: Person, served: Person | None, by: View
     with transaction.atomic():
         row = take(row, by, VERB)
         need_another(by, helper, served)
-        need(helper != served, _("志愿者和服务对象不能是同一位。"))
-        need((row.helper, row.served) != (helper, served), _("记的就是这两位。"))
+        require(helper != served, _("志愿者和服务对象不能是同一位。"))
+        require((row.helper, row.served) != (helper, served), _("记的就是这两位。"))
         _reopen(row, by, now)
         for was, right in ((row.helper, helper), (row.served, served)):
             if was != right:
-                note_moved(what="help", was=was, right=right, path=row.place_path, by=by, now=now)
+                record_person_correction(what="help", was=was, right=right, path=row.place_path, by=by, now=now)
         row.from_card = row.from_card and served is not None
         row.helper, row.served = helper, served
         row.save()
-        publish(HelpMoved(str(row.uuid), str(helper.uuid), str(served.uuid) if served else "", row.recorder, now))
+        publish_event(HelpMoved(str(row.uuid), str(helper.uuid), str(served.uuid) if served else "", row.recorder, now))
     return row
 
 
 def _reopen(row: Help, by: Viewer, now: datetime) -> None:
-    need(row.state in RECORDED, _("这一笔现在不能更正。"))
+    require(row.state in RECORDED, _("这一笔现在不能更正。"))
     need_another(by, row.helper, row.served)
     if row.objected_at is not None:
         need_impartial(row, by)
@@ -80,13 +80,13 @@ def impartial(row: Help, by: Viewer) -> bool:
 
 def need_impartial(row: Help, by: Viewer) -> None:
     """Refuse an actor who may not settle an objection to a help."""
-    need(impartial(row, by), _("您参与过这件事，要请另一位同事来看。"))
+    require(impartial(row, by), _("您参与过这件事，要请另一位同事来看。"))
 
 
 def reverse(row: Help, by: Viewer, now: datetime) -> None:
     """Reverse or void whatever the ledger holds for a help. The caller saves the row."""
     if row.state in {State.CREDITED, State.HELD}:
-        need(not took_part(by, {row.approver}), _("这一笔是您审核的，要请另一位同事来更正。"))
+        require(not took_part(by, {row.approver}), _("这一笔是您审核的，要请另一位同事来更正。"))
         at, who = book.seconds(now), known_as(by)
         if row.state == State.HELD:
             back = Command(f"{row.key}:no", "void", settles=row.key, at=at, made_by=row.approver, approved_by=who)

@@ -17,15 +17,15 @@ from mulin.apps.timebank.rules.people import known_as, took_part
 from mulin.apps.timebank.rules.sentences import spoken
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.people import availability
 from mulin.core.people.models import Person
-from mulin.core.places.normal import tidy
-from mulin.core.places.permission import need_at
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
-from mulin.core.records.locking import locked_or_404
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.locking import lock_row_or_404
+from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import in_force
 
 State = Help.State
@@ -54,14 +54,14 @@ class Plan:
 
 def take(row: Help, by: Viewer, verb: str = "read") -> Help:
     """Lock and reload a help row; raise 404 unless the actor has the permission."""
-    held = locked_or_404(Help, "helper", "served", pk=row.pk)
-    gate.need(by, verb, held)
+    held = lock_row_or_404(Help, "helper", "served", pk=row.pk)
+    gate.require_permission(by, verb, held)
     return held
 
 
 def need_undisputed(row: Help) -> None:
     """Refuse to proceed with a help while its recipient's objection is unanswered."""
-    need(row.objected_at is None, _("被帮的人说不对。先查清楚、给个答复，才能往下办。"))
+    require(row.objected_at is None, _("被帮的人说不对。先查清楚、给个答复，才能往下办。"))
 
 
 def _need_neighbours(*people: Person | None) -> None:
@@ -83,14 +83,14 @@ def ask(
 ) -> Help:
     """Record that somebody wants or offers help; a worker then finds a match."""
     if str(person.uuid) != by.person:
-        need_at(by, VERB, person.place_path)
-    need(service in Service.values, _("请选帮什么忙。"))
+        require_permission_at(by, VERB, person.place_path)
+    require(service in Service.values, _("请选帮什么忙。"))
     _need_neighbours(person)
     if from_card and not offers:
         need_age(person, now)
     side = "helper" if offers else "served"
     with transaction.atomic():
-        earlier = idempotency.claim(key, now=now)
+        earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
             return Help.objects.get(uuid=earlier)
         if Help.objects.filter(state__in=OPEN, **{side: person}).count() >= MOST_OPEN:
@@ -99,13 +99,13 @@ def ask(
             state=State.OFFERED if offers else State.ASKED,
             service=service,
             place_path=person.place_path,
-            words=tidy(words)[:200],
+            words=collapse_whitespace(words)[:200],
             asked_at=now,
             from_card=from_card and not offers,
             requested=not offers,
             **{side: person},
         )
-        idempotency.settle(key, str(row.uuid))
+        idempotency.store_form_token_result(key, str(row.uuid))
     return row
 
 
@@ -113,29 +113,29 @@ def without_rules(at: datetime) -> str:
     """Return a warning that no hours can be earned on a day without rules; otherwise an empty string."""
     if in_force(book.policies(), book.seconds(at)) is not None:
         return ""
-    day = {"day": short_day(local_day(at))}
+    day = {"day": format_short_date(to_local_date(at))}
     return _("%(day)s还没有时间银行的规则，帮完了也记不进卡里。请街道先把规则接上，或者约早一点。") % day
 
 
 def plan(*, said: Plan, place_path: str, by: Viewer, now: datetime, row: Help | None = None, key: str = "") -> Help:
     """Arrange a help in advance, without which it earns nothing; `row` is the request or offer it fulfils."""
-    need_at(by, VERB, place_path)
-    need(said.service in Service.values, _("请选帮什么忙。"))
-    need(said.served is None or said.served.pk != said.helper.pk, _("帮忙的和被帮的是同一个人，不能记时间。"))
+    require_permission_at(by, VERB, place_path)
+    require(said.service in Service.values, _("请选帮什么忙。"))
+    require(said.served is None or said.served.pk != said.helper.pk, _("帮忙的和被帮的是同一个人，不能记时间。"))
     _need_neighbours(said.helper, said.served)
-    need(said.starts < said.ends, _("结束比开始还早，请核对时间。"))
-    need(said.ends - said.starts <= LONGEST, _("一次最多约 12 小时，请分几次约。"))
-    need(said.starts >= now, _("时间银行只记事先约好的：开始的时间已经过了。"))
-    need(
-        not said.risky or tidy(said.insurance),
+    require(said.starts < said.ends, _("结束比开始还早，请核对时间。"))
+    require(said.ends - said.starts <= LONGEST, _("一次最多约 12 小时，请分几次约。"))
+    require(said.starts >= now, _("时间银行只记事先约好的：开始的时间已经过了。"))
+    require(
+        not said.risky or collapse_whitespace(said.insurance),
         _("可能有人身危险的服务，要先给志愿者买意外险。请写上保险公司和保单号。"),
     )
     if said.from_card and said.served:
         need_age(said.served, said.starts)
     without = without_rules(said.starts)
-    need(not without, without)
+    require(not without, without)
     with transaction.atomic():
-        earlier = idempotency.claim(key, now=now)
+        earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
             return Help.objects.get(uuid=earlier)
         if said.served and (row is None or row.state == State.OFFERED):  # what she asked for is what is arranged now
@@ -143,28 +143,30 @@ def plan(*, said: Plan, place_path: str, by: Viewer, now: datetime, row: Help | 
             row = asked.order_by("pk").first() or row
         if row is not None:
             row = take(row, by, VERB)
-            need(row.state in (*OPEN, State.PLANNED), _("这件事已经往下走了，不能再改。"))
+            require(row.state in (*OPEN, State.PLANNED), _("这件事已经往下走了，不能再改。"))
             need_undisputed(row)
         else:
             row = Help(asked_at=now)
         again = str(row.uuid) if row.state == State.PLANNED else ""
-        availability.need_free([availability.Span(said.helper.pk, said.starts, said.ends)], instead_of=again)
+        availability.require_helpers_available(
+            [availability.BusyPeriod(said.helper.pk, said.starts, said.ends)], instead_of=again
+        )
         if said.from_card and row.redeemed:
             longer = _("本人只兑换了 %(time)s。请约短一些，或者不用卡里的时间。") % {"time": spoken(row.redeemed)}
-            need(said.ends - said.starts <= timedelta(minutes=row.redeemed), longer)
+            require(said.ends - said.starts <= timedelta(minutes=row.redeemed), longer)
         if row.pk:  # also the promise that somebody will ring to arrange it
             notices.outdated(row, now)
         if again:
             notices.called_off(row, now, by=by)
         row.remember_participants(row.arranger)
-        row.arranger, row.risky, row.insurance = known_as(by), said.risky, tidy(said.insurance)[:120]
+        row.arranger, row.risky, row.insurance = known_as(by), said.risky, collapse_whitespace(said.insurance)[:120]
         row.state, row.service = State.PLANNED, said.service
         row.helper, row.served, row.place_path = said.helper, said.served, place_path
         row.planned_at, row.planned_from, row.planned_until = now, said.starts, said.ends
         row.from_card = said.from_card and said.served is not None
         row.save()
         notices.planned(row, now, by=by)
-        idempotency.settle(key, str(row.uuid))
+        idempotency.store_form_token_result(key, str(row.uuid))
     return row
 
 
@@ -173,16 +175,16 @@ def need_times(row: Help, began: datetime, ended: datetime, now: datetime) -> No
 
     They must be past, overlap the agreed time, and not follow either side's departure or death.
     """
-    need(began < ended, _("结束比开始还早，请核对时间。"))
-    need(ended <= now, _("还没有到结束的时间，帮完了再记。"))
-    need(ended - began <= LONGEST, _("一次帮忙最多记 12 小时，请核对时间。"))
+    require(began < ended, _("结束比开始还早，请核对时间。"))
+    require(ended <= now, _("还没有到结束的时间，帮完了再记。"))
+    require(ended - began <= LONGEST, _("一次帮忙最多记 12 小时，请核对时间。"))
     met = (row.planned_from is None or row.planned_from < ended) and (
         row.planned_until is None or began < row.planned_until
     )
-    need(met, _("约好的不是这个时间，请核对日期和钟点。"))
+    require(met, _("约好的不是这个时间，请核对日期和钟点。"))
     for person in (row.helper, row.served):
-        if person is not None and person.left_on is not None and local_day(began) > person.left_on:
-            said = {"name": person.name, "day": short_day(person.left_on)}
+        if person is not None and person.left_on is not None and to_local_date(began) > person.left_on:
+            said = {"name": person.name, "day": format_short_date(person.left_on)}
             raise Refusal(_("%(name)s从%(day)s起不在这里住了，那以后的帮忙不能记。请核对日子。") % said)
 
 
@@ -199,15 +201,15 @@ def given(
         row = take(row, by, "read" if helps else VERB)
         if row.state in {State.GIVEN, State.CONFIRMED, State.HELD, State.CREDITED}:
             same = (row.began, row.ended) == (began, ended)
-            need(same, _("这次服务已经记过，时间不一样。记错了，要由社工更正时间。"))
+            require(same, _("这次服务已经记过，时间不一样。记错了，要由社工更正时间。"))
             return row
-        need(row.state == State.PLANNED, _("这件事没有约好，或者已经取消。"))
+        require(row.state == State.PLANNED, _("这件事没有约好，或者已经取消。"))
         need_times(row, began, ended, now)
         own = took_part(by, {str(one.uuid) for one in (row.helper, row.served) if one})
-        if local_day(now) > record_by(local_day(ended)):
+        if to_local_date(now) > record_by(to_local_date(ended)):
             late = _("帮完已经过了 %(n)s 个工作日。要由社工写明为什么晚了，才能补记。") % {"n": RECORD_DAYS}
-            need(tidy(late_why) and not own, late)
-            row.late_why = tidy(late_why)[:200]
+            require(collapse_whitespace(late_why) and not own, late)
+            row.late_why = collapse_whitespace(late_why)[:200]
         notices.outdated(row, now)
         row.began, row.ended, row.recorder = began, ended, known_as(by)
         row.state = State.GIVEN
@@ -225,7 +227,7 @@ def confirm(*, row: Help, by: Viewer, now: datetime) -> Help:  # noqa: ARG001 - 
         row = take(row, by, "read" if served else VERB)
         if row.state in {State.CONFIRMED, State.HELD, State.CREDITED}:
             return row
-        need(row.state == State.GIVEN, _("还没有人说帮完了。"))
+        require(row.state == State.GIVEN, _("还没有人说帮完了。"))
         helper = str(row.helper.uuid) if row.helper else ""
         need_undisputed(row)
         if took_part(by, {helper, row.recorder}):
@@ -244,7 +246,7 @@ def drop(*, row: Help, by: Viewer, now: datetime, helper_only: bool = False) -> 
         row = take(row, by)
         if row.state == State.DROPPED:
             return row
-        need(row.state in (*OPEN, State.PLANNED), _("已经帮完了，不能取消。"))
+        require(row.state in (*OPEN, State.PLANNED), _("已经帮完了，不能取消。"))
         need_undisputed(row)
         helps = row.helper is not None and str(row.helper.uuid) == by.person
         call_off(row, still_wanted=helper_only or (helps and row.requested), by=by, now=now)

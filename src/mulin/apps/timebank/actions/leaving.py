@@ -48,7 +48,9 @@ def on_person_stayed(event: PersonStayed) -> None:
             row.state = State.OFFERED if row.helper_id else State.ASKED
         elif row.helper_id and row.planned_from and row.planned_until and row.planned_from > event.at:
             with suppress(Refusal):
-                availability.need_free([availability.Span(row.helper_id, row.planned_from, row.planned_until)])
+                availability.require_helpers_available(
+                    [availability.BusyPeriod(row.helper_id, row.planned_from, row.planned_until)]
+                )
                 row.state = State.PLANNED
                 notices.outdated(row, event.at)
                 notices.planned(row, event.at)

@@ -17,7 +17,7 @@ from mulin.apps.timebank.models import Account, Holder, Posting
 from mulin.apps.timebank.queries.statement import UNDONE
 from mulin.apps.timebank.rules.people import known_as, took_part
 from mulin.core.gate import Viewer
-from mulin.core.refusals import Refusal, need
+from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import Command
 
 __all__ = ["donate", "redeem", "repay", "take_back"]
@@ -33,7 +33,7 @@ def donate(*, holder: Holder, minutes: int, by: Viewer, now: datetime, key: str)
     """Donate minutes to the public pool, for neighbours who have none."""
     _own(holder, by)
     need_here(holder.person)
-    need(key, _("请重新打开这一页。"))
+    require(key, _("请重新打开这一页。"))
     move = Command(key, "donate", holder.account, book.POOL, minutes, at=book.seconds(now), made_by=known_as(by))
     with transaction.atomic():
         carry_out([move], now=now)
@@ -67,7 +67,7 @@ def repay(*, holder: Holder, by: Viewer, now: datetime) -> int:
         Holder.objects.select_for_update().get(pk=holder.pk)
         card = Account.objects.get(pk=holder.account)
         minutes = min(card.owed, card.posted - card.held_out)
-        need(minutes > 0, _("没有可以还的。"))
+        require(minutes > 0, _("没有可以还的。"))
         at, who = book.seconds(now), known_as(by)
         carry_out(
             [Command(str(uuid.uuid4()), "repay", holder.account, book.DEBT, minutes, at=at, made_by=who)], now=now

@@ -10,12 +10,12 @@ from django.utils.translation import gettext_lazy, override
 
 from mulin.apps.timebank.models import Application, Help, Holder
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.notifications import appointments, direct, personal
-from mulin.core.notifications.appointments import Change, Notice, Subject
-from mulin.core.notifications.date_wording import Phrase, Slot, Style
-from mulin.core.notifications.personal import Note
-from mulin.core.records.days import ZONE, local_day
+from mulin.core.notifications.appointments import AppointmentSubject, DateChange, DateChangeNotice
+from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot
+from mulin.core.notifications.personal import PersonalNote
+from mulin.core.records.days import ZONE, to_local_date
 
 Texts = tuple[str | Promise, str | Promise]  # for the one served, and for the helper
 _ANSWER = gettext_lazy("%(when)s 的帮忙，社区查过了：%(why)s")
@@ -26,7 +26,7 @@ ANSWERED = _ANSWER, _ANSWER
 CORRECTED = _CORRECTED, _CORRECTED
 REFUSED = "", gettext_lazy("%(when)s 的帮忙没有记进卡里：%(why)s")
 PAID = gettext_lazy("%(when)s 的帮忙，从您卡里付了 %(n)s 分钟。不对的话请告诉社区。"), ""
-TO_SERVED = Style(
+TO_SERVED = DateWordingStyle(
     "help.served",
     new=Phrase("{place}约好{when}来帮您。", "{when}{place}来帮您"),
     moved=Phrase("原定{was}的帮忙改了：{place}约好{when}来帮您。", "{was}改为{when}{place}来"),
@@ -34,7 +34,7 @@ TO_SERVED = Style(
     agreed=True,
     digits=True,
 )
-TO_HELPER = Style(
+TO_HELPER = DateWordingStyle(
     "help.helper",
     new=Phrase("约好了：请您{when}去帮{place}。", "{when}去帮{place}"),
     moved=Phrase("原定{was}的帮忙改了：请您{when}去帮{place}。", "{was}改为{when}帮{place}"),
@@ -46,12 +46,12 @@ TO_HELPER = Style(
 
 def about(row: Help | Application) -> str:
     """Return the reference under which notifications about a help or an application are filed."""
-    return personal.reference("AX", row.uuid)
+    return personal.format_arrangement_reference("AX", row.uuid)
 
 
 def outdated(row: Help, now: datetime) -> None:
     """Withdraw the unsent notifications about a help."""
-    personal.withdraw([about(row)], now=now)
+    personal.withdraw_pending_notes([about(row)], now=now)
 
 
 def tell(row: Help, texts: Texts, now: datetime, *, by: Viewer = SYSTEM, why: str = "") -> None:
@@ -61,12 +61,14 @@ def tell(row: Help, texts: Texts, now: datetime, *, by: Viewer = SYSTEM, why: st
         facts = {
             "helper": row.helper.name if row.helper else "",
             "name": row.served.name if row.served else _("社区"),
-            "when": f"{short_day(local_day(at))} {at.astimezone(ZONE):%H:%M}",
+            "when": f"{format_short_date(to_local_date(at))} {at.astimezone(ZONE):%H:%M}",
             "why": why,
             "n": row.minutes,
         }
         sides = zip((row.served, row.helper), map(str, texts), strict=True)
-        personal.tell([Note(who, about(row), text % facts) for who, text in sides if who and text], by=by, now=now)
+        personal.queue_personal_notes(
+            [PersonalNote(who, about(row), text % facts) for who, text in sides if who and text], by=by, now=now
+        )
 
 
 def _announce(row: Help, now: datetime, by: Viewer, *, on: bool, why: str = "") -> None:
@@ -78,9 +80,17 @@ def _announce(row: Help, now: datetime, by: Viewer, *, on: bool, why: str = "") 
     for person, style, other in ((row.served, TO_SERVED, row.helper), (row.helper, TO_HELPER, row.served)):
         if person:
             slot = Slot(row.planned_from, row.planned_until, other.name if other else "社区")
-            change = Change("help", None, slot) if on else Change("help", slot, None, why if style is TO_SERVED else "")
-            notices.append(Notice(direct.to_person(person), Subject(about(row), style, service), change))
-    appointments.announce(notices, now=now, by=by)
+            change = (
+                DateChange("help", None, slot)
+                if on
+                else DateChange("help", slot, None, why if style is TO_SERVED else "")
+            )
+            notices.append(
+                DateChangeNotice(
+                    direct.build_person_addressee(person), AppointmentSubject(about(row), style, service), change
+                )
+            )
+    appointments.announce_date_changes(notices, now=now, by=by)
 
 
 def planned(row: Help, now: datetime, *, by: Viewer = SYSTEM) -> None:
@@ -101,14 +111,16 @@ def decided(row: Application, now: datetime) -> None:
         done = row.state == Application.State.DONE
         if done and row.kind == Application.Kind.REDEEM:
             text = _("您要兑换的服务，社区正在找人。帮完了才从卡里扣时间。")
-        notes = [Note(row.person, about(row), text)]
+        notes = [PersonalNote(row.person, about(row), text)]
         if done and row.to:
-            notes.append(Note(row.to, about(row), _("亲属把存的时间转到了您的爱心储蓄卡里。")))
-    personal.tell(notes, now=now)
+            notes.append(PersonalNote(row.to, about(row), _("亲属把存的时间转到了您的爱心储蓄卡里。")))
+    personal.queue_personal_notes(notes, now=now)
 
 
 def replaced(holder: Holder, now: datetime) -> None:
     """Tell a holder that the card was replaced, in case somebody else reported it lost."""
     with override("zh-hans"):
         text = _("您的爱心储蓄卡挂失了，存的时间都在。新卡请到社区窗口拿。")
-    personal.tell([Note(holder.person, personal.reference("AX", holder.person.uuid), text)], now=now)
+    personal.queue_personal_notes(
+        [PersonalNote(holder.person, personal.format_arrangement_reference("AX", holder.person.uuid), text)], now=now
+    )

@@ -13,10 +13,10 @@ from mulin.apps.timebank.actions.correcting import RECORDED, need_impartial, rev
 from mulin.apps.timebank.actions.helping import take
 from mulin.apps.timebank.models import Help
 from mulin.apps.timebank.rules.people import known_as
-from mulin.core.events import HelpReviewed, VisitDenied, publish
+from mulin.core.events import HelpReviewed, VisitDenied, publish_event
 from mulin.core.gate import Viewer
-from mulin.core.places.normal import tidy
-from mulin.core.refusals import need
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.refusals import require
 
 State, Objection = Help.State, Help.Objection
 
@@ -34,9 +34,9 @@ def object_to(*, row: Help, objection: str, by: Viewer, now: datetime, words: st
         row = take(row, by, "read" if served else VERB)
         if row.objected_at is not None:
             return row
-        need(can_object(row, now), _("还没有人说帮完了。"))
-        need(objection in Objection.values, _("请选哪里不对。"))
-        row.objection, row.objection_words, row.objected_at = objection, tidy(words)[:200], now
+        require(can_object(row, now), _("还没有人说帮完了。"))
+        require(objection in Objection.values, _("请选哪里不对。"))
+        row.objection, row.objection_words, row.objected_at = objection, collapse_whitespace(words)[:200], now
         row.answer = row.answered_by = ""
         row.save()
         notices.outdated(row, now)
@@ -53,10 +53,10 @@ def answer(*, row: Help, counts: bool, why: str, by: Viewer, now: datetime) -> H
     """
     with transaction.atomic():
         row = take(row, by, VERB)
-        need(row.objected_at, _("这件事已经有人办完了。"))
+        require(row.objected_at, _("这件事已经有人办完了。"))
         need_impartial(row, by)
-        need(tidy(why), _("请写一句查下来是怎么回事，两边都会看到。"))
-        row.answer, row.answered_by, row.objected_at = tidy(why)[:200], known_as(by), None
+        require(collapse_whitespace(why), _("请写一句查下来是怎么回事，两边都会看到。"))
+        row.answer, row.answered_by, row.objected_at = collapse_whitespace(why)[:200], known_as(by), None
         if not counts:
             reverse(row, by, now)
             row.state, row.why, row.decided_at = State.REFUSED, row.answer, now
@@ -72,7 +72,7 @@ def answer(*, row: Help, counts: bool, why: str, by: Viewer, now: datetime) -> H
         notices.outdated(row, now)
         notices.tell(row, notices.ANSWERED, now, why=row.answer)
         if row.objection == Objection.NO:
-            publish(HelpReviewed(str(row.uuid), counts, now))
+            publish_event(HelpReviewed(str(row.uuid), counts, now))
     return row
 
 

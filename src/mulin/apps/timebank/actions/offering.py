@@ -16,12 +16,12 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.notifications import personal
 from mulin.core.people.models import Person
-from mulin.core.people.queries import is_child
-from mulin.core.places.normal import tidy
-from mulin.core.places.permission import need_at
+from mulin.core.people.queries import needs_guardian_consent
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.refusals import need
-from mulin.core.typed import plain
+from mulin.core.refusals import require
+from mulin.core.typed import normalize_input
 
 MOST = 5
 _TELEPHONE = re.compile(r"(\d[ -]?){7}")
@@ -32,33 +32,34 @@ def offer(
 ) -> None:
     """Publish a resident's skill; `agreed` is the consent, given directly or to the worker who read it out."""
     if str(person.uuid) != by.person:
-        need_at(by, VERB, person.place_path)
+        require_permission_at(by, VERB, person.place_path)
     need_here(person)
-    need(agreed, _("本人同意了才能登出来。"))
-    need(not is_child(person, now=now), _("未满十四周岁的，不公开登出来。"))
-    need(
-        not _TELEPHONE.search(plain(f"{called}，{words}")), _("这里大家都看得到，请不要写电话。有人要请，社区会来约。")
+    require(agreed, _("本人同意了才能登出来。"))
+    require(not needs_guardian_consent(person, now=now), _("未满十四周岁的，不公开登出来。"))
+    require(
+        not _TELEPHONE.search(normalize_input(f"{called}，{words}")),
+        _("这里大家都看得到，请不要写电话。有人要请，社区会来约。"),
     )
     with transaction.atomic():
-        if idempotency.claim(key, now=now) is None:
-            need(Skill.objects.filter(person=person).count() < MOST, _("一个人最多登五样本事。"))
-            said = {"called": tidy(called), "service": service, "words": tidy(words)}
+        if idempotency.claim_form_token(key, now=now) is None:
+            require(Skill.objects.filter(person=person).count() < MOST, _("一个人最多登五样本事。"))
+            said = {"called": collapse_whitespace(called), "service": service, "words": collapse_whitespace(words)}
             Skill.objects.create(person=person, agreed_at=now, recorded_by=by.ref, **said)
 
 
 def withdraw(*, skill: Skill, by: Viewer) -> None:
     """Remove a published skill; help that was already requested continues."""
-    gate.need(by, "withdraw", skill)
+    gate.require_permission(by, "withdraw", skill)
     skill.delete()
 
 
 def want(*, skill: Skill, person: Person, words: str, by: Viewer, now: datetime, key: str = "") -> Help:
     """Request help from the neighbour who offers a skill; the requester's workers arrange it."""
-    need(skill.person_id != person.pk, _("帮忙的和被帮的是同一个人，不能记时间。"))
+    require(skill.person_id != person.pk, _("帮忙的和被帮的是同一个人，不能记时间。"))
     with transaction.atomic():
         asked = Help.objects.filter(state=Help.State.ASKED, served=person, helper=skill.person, service=skill.service)
         if str(person.uuid) != by.person:
-            need_at(by, VERB, person.place_path)
+            require_permission_at(by, VERB, person.place_path)
         if earlier := asked.first():
             return earlier
         said = words or skill.words
@@ -68,14 +69,16 @@ def want(*, skill: Skill, person: Person, words: str, by: Viewer, now: datetime,
             row.save(update_fields=["helper"])
             with override("zh-hans"):
                 text = _("有邻居想请您帮忙（%(what)s），社区会来约时间。") % {"what": row.get_service_display()}
-            personal.tell([personal.Note(skill.person, notices.about(row), text)], by=by, now=now)
+            personal.queue_personal_notes(
+                [personal.PersonalNote(skill.person, notices.about(row), text)], by=by, now=now
+            )
     return row
 
 
 def volunteer(*, person: Person, service: str, path: str, by: Viewer, now: datetime) -> Help:
     """Answer a call for help with an offer, which goes to the workers of the community at `path`."""
     if str(person.uuid) != by.person:
-        need_at(by, VERB, person.place_path)
+        require_permission_at(by, VERB, person.place_path)
     with transaction.atomic():
         offers = Help.objects.filter(state=Help.State.OFFERED, helper=person, service=service)
         if earlier := offers.filter(place_path__startswith=path).first():

@@ -15,7 +15,7 @@ from mulin.apps.timebank.queries.served import given
 from mulin.core.gate import Viewer
 from mulin.core.people import proofs
 from mulin.core.people.models import Person
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 
@@ -23,7 +23,7 @@ def certify(*, person: Person, year: int, by: Viewer, now: datetime) -> Proof:
     """Issue a publicly checkable certificate of a year's credited hours; identical figures reuse the number."""
     if str(person.uuid) != by.person and not by.can(VERB, person.place_path):
         raise Http404
-    first, last = date(year, 1, 1), min(date(year, 12, 31), local_day(now))
+    first, last = date(year, 1, 1), min(date(year, 12, 31), to_local_date(now))
     rows = list(given(first, last, str(person.uuid)))
     minutes, kinds = [row.minutes for row in rows], {json.loads(row.basis)["visit"]["service"] for row in rows}
     if not minutes:
@@ -36,5 +36,5 @@ def certify(*, person: Person, year: int, by: Viewer, now: datetime) -> Proof:
         known = Proof.objects.filter(person=person, thread=None, **said).first()
         if known is not None:
             return known
-        number = proofs.new_number()
+        number = proofs.generate_certificate_number()
         return Proof.objects.create(number=number, person=person, place_path=person.place_path, issued_at=now, **said)

@@ -16,7 +16,7 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.records import idempotency
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 State = Help.State
 UNPAID = (State.ASKED, State.PLANNED, State.GIVEN, State.CONFIRMED)
@@ -32,30 +32,30 @@ def need_covered(holder: Holder) -> None:
     if offered := _offered(holder.person):
         card = Account.objects.get(pk=holder.account)
         said = _("卡里要留下 %(time)s，付已经兑换、还没帮完的忙。不要那个忙了，请先取消。") % {"time": spoken(offered)}
-        need(card.posted - card.held_out >= offered, said)
+        require(card.posted - card.held_out >= offered, said)
 
 
 def need_hours(person: Person, minutes: int, now: datetime) -> None:
     """Refuse unless a person may spend this many minutes on top of those reserved for other help."""
     need_here(person)
     need_age(person, now)
-    need(minutes > 0, _("时间要多于 0 分钟。"))
+    require(minutes > 0, _("时间要多于 0 分钟。"))
     card = Account.objects.filter(pk__in=Holder.objects.filter(person=person).values("account")).first()
     room = 0
     if card is not None:
-        need(card.status == "open", refusal(f"account_{card.status}"))
+        require(card.status == "open", refusal(f"account_{card.status}"))
         room = max(0, card.posted - card.held_out - _offered(person))
-    need(minutes <= room, refusal("floor", f"room={room}"))
-    need(timedelta(minutes=minutes) <= helping.LONGEST, _("一次最多约 12 小时，请分几次约。"))
+    require(minutes <= room, refusal("floor", f"room={room}"))
+    require(timedelta(minutes=minutes) <= helping.LONGEST, _("一次最多约 12 小时，请分几次约。"))
 
 
 def redeem(
     *, holder: Holder, minutes: int, by: Viewer, now: datetime, service: str = "", words: str = "", key: str = ""
 ) -> Help:
     """Request help to be paid with at most this many minutes; if nobody helps, they stay on the card."""
-    gate.need(by, VERB, holder)
+    gate.require_permission(by, VERB, holder)
     with transaction.atomic():
-        earlier = idempotency.claim(key, now=now)
+        earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
             return Help.objects.get(uuid=earlier)
         person = Holder.objects.select_for_update().get(pk=holder.pk).person
@@ -65,5 +65,5 @@ def redeem(
         )
         row.redeemed = minutes
         row.save(update_fields=["redeemed"])
-        idempotency.settle(key, str(row.uuid))
+        idempotency.store_form_token_result(key, str(row.uuid))
     return row

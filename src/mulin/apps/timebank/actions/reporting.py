@@ -6,7 +6,7 @@ from datetime import date, datetime
 
 from mulin.apps.timebank.queries.helps import COUNTED, unreported
 from mulin.core.gate import Viewer
-from mulin.core.records.days import local_day, midnight
+from mulin.core.records.days import start_of_day, to_local_date
 
 
 def mark_reported(*, before: date, by: Viewer, now: datetime) -> int:
@@ -14,4 +14,4 @@ def mark_reported(*, before: date, by: Viewer, now: datetime) -> int:
 
     Today's are left out, because they may have been approved after the actor saved the spreadsheet.
     """
-    return unreported(by, midnight(min(before, local_day(now)))).update(reported=COUNTED)
+    return unreported(by, start_of_day(min(before, to_local_date(now)))).update(reported=COUNTED)

@@ -15,11 +15,11 @@ from mulin.apps.timebank import book
 from mulin.apps.timebank.models import RuleSet
 from mulin.apps.timebank.rules.packs import FIRST, OWN, Pack, packs, uncovered
 from mulin.core.gate import Viewer
-from mulin.core.language import in_english
-from mulin.core.places.normal import tidy
+from mulin.core.language import is_english_active
+from mulin.core.places.normal import collapse_whitespace
 from mulin.core.records.calendar import VERB
-from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal, require
 from mulin.engines.typeset.dates import english_day, full_day
 
 BEGINNING = date(2000, 1, 1)
@@ -60,14 +60,14 @@ def choose(
     """
     if not by.can_somewhere(VERB) or pack not in packs():
         raise Http404
-    if starts_on <= local_day(now):
+    if starts_on <= to_local_date(now):
         raise Refusal(_("新规则最早从明天起：今天已经记的时间，按今天的规则。"))
     if ends_on is not None and ends_on < starts_on:
         raise Refusal(_("结束的日子比开始还早，请核对。"))
-    need(not own or decided.strip(), _("改了数字，请写清是哪次会议、哪份文件定的，大家好查。"))
-    chosen, say = packs()[pack], english_day if in_english() else full_day
+    require(not own or decided.strip(), _("改了数字，请写清是哪次会议、哪份文件定的，大家好查。"))
+    chosen, say = packs()[pack], english_day if is_english_active() else full_day
     if own:
-        chosen = Pack(OWN, {"source": tidy(decided)[:300]}, {**chosen.figures, **own})
+        chosen = Pack(OWN, {"source": collapse_whitespace(decided)[:300]}, {**chosen.figures, **own})
     with transaction.atomic():
         last = RuleSet.objects.select_for_update().order_by("-starts_on").first()
         if last is not None and last.starts_on >= starts_on:

@@ -26,19 +26,19 @@ from mulin.apps.timebank.queries.people import card_of, need_not_lost, to_close
 from mulin.apps.timebank.queries.statement import expired, statement_of
 from mulin.apps.timebank.table import card_table
 from mulin.core import gate
-from mulin.core.access.actions import look
-from mulin.core.access.person_lookup import lookup, named
-from mulin.core.exports import Disclosure, uuids_in
+from mulin.core.access.actions import log_access
+from mulin.core.access.person_lookup import find_people_by_typed_text, resolve_person_field
+from mulin.core.exports import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
-from mulin.core.people.queries import candidate
+from mulin.core.people.queries import build_namesake
 from mulin.core.people.which import MOST
 from mulin.core.places.list_filters import build_community_filter
-from mulin.core.places.queries import community_title
-from mulin.core.records.days import local_day
-from mulin.core.refusals import attempt, need
-from mulin.core.submit import WRONG
+from mulin.core.places.queries import get_community_title
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import catch_refusal, require
+from mulin.core.submit import INVALID_FORM_STATUS
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -47,7 +47,7 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
     SearchFilter,
     serve_action,
@@ -70,7 +70,9 @@ ICONS = {
 def _list_cards(viewer: Viewer, view: str, found: list[Person]) -> Listing:
     status = Account.objects.filter(pk=OuterRef("account")).values("status")
     closing = to_close(viewer)
-    cards = gate.visible(Holder.objects.select_related("person").order_by("place_path", "account"), viewer, "desk")
+    cards = gate.filter_visible(
+        Holder.objects.select_related("person").order_by("place_path", "account"), viewer, "desk"
+    )
 
     def name(row: Holder) -> Cell:
         tags = ((_("已迁出或去世"), "gold"),) if row.person.left_on else ()
@@ -80,7 +82,7 @@ def _list_cards(viewer: Viewer, view: str, found: list[Person]) -> Listing:
     return Listing(
         title=gettext_lazy("储蓄卡查询"),
         rows=(closing if view == "to_close" else cards).annotate(status=Subquery(status)),
-        views=[ListView(_("全部")), ListView(_("待注销"), "?view=to_close", closing.count())],
+        views=[ListTab(_("全部")), ListTab(_("待注销"), "?view=to_close", closing.count())],
         filters=[
             SearchFilter(_("姓名、首字母、门牌、电话或卡号"), apply=lambda rows, _text: rows.filter(person__in=found)),
             ChoiceFilter("status", _("状态"), [(code, label) for code, (label, _style) in CARD_STATES.items()]),
@@ -89,39 +91,41 @@ def _list_cards(viewer: Viewer, view: str, found: list[Person]) -> Listing:
         columns=[
             Column(_("持卡人"), name, sort="person__name"),
             Column(_("卡号"), lambda row: str(row.number), sort="account"),
-            Column(_("社区"), lambda row: community_title(row.place_path), sort="place_path"),
+            Column(_("社区"), lambda row: get_community_title(row.place_path), sort="place_path"),
             Column(_("状态"), lambda row: build_state_cell(CARD_STATES, row.status)),
-            Column(_("开卡日期"), lambda row: local_day(row.opened_at), sort="opened_at"),
+            Column(_("开卡日期"), lambda row: to_local_date(row.opened_at), sort="opened_at"),
         ],
         export=Export(
-            lambda rows: Disclosure(uuids_in(rows, "person__uuid"), "hours", gettext_noop("导出爱心储蓄卡的名单")),
+            lambda rows: Disclosure(
+                iter_column_uuids(rows, "person__uuid"), "hours", gettext_noop("导出爱心储蓄卡的名单")
+            ),
             card_table,
         ),
     )
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def find(request: Request) -> HttpResponse:
     """List the time-bank cards; a search matching one resident redirects there, even if there is no card yet."""
     viewer, text = request.viewer, request.GET.get("q", "")[:120]
     found: list[Person] = []
-    with attempt() as tried:
+    with catch_refusal() as tried:
         if text.strip():
             need_not_lost(text, viewer)
-            found, sure = lookup(text, viewer)
+            found, sure = find_people_by_typed_text(text, viewer)
             if not found or (sure and len(found) == 1):
                 return redirect("timebank:account", (found[0] if found else card_of(text, viewer)).uuid)
-    context = {"section": "find", "wrong": tried.why, "several": [candidate(one) for one in found[: MOST + 1]]}
+    context = {"section": "find", "wrong": tried.why, "several": [build_namesake(one) for one in found[: MOST + 1]]}
     response = serve_list(
         request, _list_cards(viewer, request.GET.get("view", ""), found), "timebank/find.html", context
     )
     if tried.refusal:
-        response.status_code = WRONG
+        response.status_code = INVALID_FORM_STATUS
     return response
 
 
 def _person(viewer: Viewer, uuid: UUID) -> Person:
-    person = gate.get(Person.objects.select_related("place"), viewer, "read", uuid=uuid)
+    person = gate.get_visible_or_404(Person.objects.select_related("place"), viewer, "read", uuid=uuid)
     if not viewer.can(VERB, person.place_path):
         raise Http404
     return person
@@ -130,7 +134,7 @@ def _person(viewer: Viewer, uuid: UUID) -> Person:
 def _build_record(request: Request, person: Person, holder: Holder | None) -> Record:
     def build_context() -> dict[str, Any]:
         now = timezone.now()
-        with look(subjects=[person.uuid], field="hours", purpose="爱心储蓄卡", by=request.viewer, now=now):
+        with log_access(subjects=[person.uuid], field="hours", purpose="爱心储蓄卡", by=request.viewer, now=now):
             card = statement_of(holder.account) if holder else None
         waiting = Application.objects.filter(person=person, state=Application.State.ASKED)
         return {
@@ -160,7 +164,7 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
     here, group = holder.person.left_on is None, _("卡片管理")
 
     def certify(_form: object) -> None:
-        number = proving.certify(person=holder.person, year=local_day(how["now"]).year, **how).number
+        number = proving.certify(person=holder.person, year=to_local_date(how["now"]).year, **how).number
         messages.success(request, _("证明开好了，编号 %(number)s。") % {"number": number})
 
     def replace_card(form: LostCardForm) -> None:
@@ -244,14 +248,14 @@ def _list_card_links(person: Person, state: Account) -> list[Link]:
     ]
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def account(request: Request, uuid: UUID) -> HttpResponse:
     """Show a resident's time-bank card with its balance, lines and actions; the access is logged."""
     person = _person(request.viewer, uuid)
     holder, here = Holder.objects.filter(person=person).select_related("person").first(), person.left_on is None
 
     def open_card(_form: object) -> None:
-        need(here, _("已经不在这里住了。"))
+        require(here, _("已经不在这里住了。"))
         accounts.holder_for(person, by=request.viewer, now=timezone.now())
 
     note, done = _("第一次服务审核通过时，也会自动开卡。"), _("卡开好了，可以印出来给本人。")
@@ -294,7 +298,7 @@ def _use(what: str, person: Person, by: Viewer, form: MoveForm) -> str:
         person=person,
         kind=what,
         minutes=expired(accounts.holder_for(person, by=by, now=now).account, now) if what == "lapse" else form.whole(),
-        to=named(form, "to", by) if data.get("to") else None,
+        to=resolve_person_field(form, "to", by) if data.get("to") else None,
         relation=data.get("relation", ""),
         words=data.get("words", ""),
         by=by,
@@ -304,7 +308,7 @@ def _use(what: str, person: Person, by: Viewer, form: MoveForm) -> str:
     return card
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def use(request: Request, uuid: UUID, what: str) -> HttpResponse:
     """Serve the staff form for one use of a resident's card, with only the fields that use needs."""
     person = _person(request.viewer, uuid)
@@ -324,10 +328,12 @@ def use(request: Request, uuid: UUID, what: str) -> HttpResponse:
 
 
 def _holder(viewer: Viewer, uuid: UUID) -> Holder:
-    return gate.get(Holder.objects.select_related("person"), viewer, "desk", person=_person(viewer, uuid))
+    return gate.get_visible_or_404(
+        Holder.objects.select_related("person"), viewer, "desk", person=_person(viewer, uuid)
+    )
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def account_pdf(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a holder's statement in large print, to take home."""
     viewer, now = request.viewer, timezone.now()
@@ -335,7 +341,7 @@ def account_pdf(request: Request, uuid: UUID) -> HttpResponse:
     return paper.statement(holder, now=now)
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def card_pdf(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a time-bank card, to be cut out and carried."""
     return paper.card(request, _holder(request.viewer, uuid))

@@ -22,11 +22,11 @@ from mulin.apps.timebank.rules.sentences import spoken
 from mulin.apps.timebank.table import application_table
 from mulin.core import gate
 from mulin.core.access import naming
-from mulin.core.exports import Disclosure, uuids_in
-from mulin.core.pages import Request, page
+from mulin.core.exports import Disclosure, iter_column_uuids
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.list_filters import build_community_filter
-from mulin.core.places.queries import community_title
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import get_community_title
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -36,7 +36,7 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
     SearchFilter,
     TimelineItem,
@@ -47,10 +47,13 @@ from mulin.core.workbench import (
 State = Application.State
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def applications(request: Request) -> HttpResponse:
     """List the pending card applications, oldest first, or the decided ones, latest first."""
-    viewer, every = request.viewer, gate.visible(Application.objects.select_related("person"), request.viewer, "desk")
+    viewer, every = (
+        request.viewer,
+        gate.filter_visible(Application.objects.select_related("person"), request.viewer, "desk"),
+    )
     waiting, past = every.filter(state=State.ASKED), "past" in request.GET
     if past and not request.GET["past"]:  # links and filters drop a parameter without a value
         query = request.GET.copy()
@@ -60,7 +63,7 @@ def applications(request: Request) -> HttpResponse:
         title=gettext_lazy("申请审核"),
         subtitle=_("公益时间池余额：%(time)s") % {"time": spoken(served.pool())},
         rows=every.exclude(state=State.ASKED).order_by("-decided_at", "-pk") if past else waiting.order_by("pk"),
-        views=[ListView(_("待审核"), "?", waiting.count()), ListView(_("已审核"), "?past=1")],
+        views=[ListTab(_("待审核"), "?", waiting.count()), ListTab(_("已审核"), "?past=1")],
         filters=[
             SearchFilter(_("持卡人"), ["person__name"]),
             ChoiceFilter("kind", _("类别"), [(kind, USES[kind]) for kind in Application.Kind.values]),
@@ -75,12 +78,12 @@ def applications(request: Request) -> HttpResponse:
             ),
             Column(_("类别"), lambda row: USES[row.kind], sort="kind"),
             Column(_("时长"), lambda row: spoken(row.minutes) if row.minutes else "", sort="minutes"),
-            Column(_("社区"), lambda row: community_title(row.place_path)),
-            Column(_("申请日期"), lambda row: local_day(row.asked_at), sort="asked_at"),
+            Column(_("社区"), lambda row: get_community_title(row.place_path)),
+            Column(_("申请日期"), lambda row: to_local_date(row.asked_at), sort="asked_at"),
             Column(_("状态"), lambda row: build_state_cell(APPLICATION_STATES, row.state)),
         ],
         export=Export(
-            lambda rows: Disclosure(uuids_in(rows, "person__uuid"), "hours", gettext_noop("导出卡上的申请")),
+            lambda rows: Disclosure(iter_column_uuids(rows, "person__uuid"), "hours", gettext_noop("导出卡上的申请")),
             application_table,
         ),
     )
@@ -88,7 +91,7 @@ def applications(request: Request) -> HttpResponse:
 
 
 def _list_history(row: Application) -> list[TimelineItem]:
-    who = naming.names(f"login:{ref}" for ref in (row.entered_by, row.decided_by))
+    who = naming.get_public_actor_names(f"login:{ref}" for ref in (row.entered_by, row.decided_by))
     who[f"login:{row.person.uuid}"] = row.person.name
     items = [
         TimelineItem(row.asked_at, _("提交申请"), who.get(f"login:{row.entered_by}", ""), quote=row.words, icon="inbox")
@@ -103,11 +106,11 @@ def _list_history(row: Application) -> list[TimelineItem]:
     return items
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def one(request: Request, uuid: UUID) -> HttpResponse:
     """Show a card application with the card's balance; whoever entered it cannot decide it."""
     viewer, now, listed = request.viewer, timezone.now(), reverse("timebank:applications")
-    row = gate.get(Application.objects.select_related("person", "to"), viewer, "desk", uuid=uuid)
+    row = gate.get_visible_or_404(Application.objects.select_related("person", "to"), viewer, "desk", uuid=uuid)
     had_part, redeems = applying.had_part(row, viewer), row.kind == Application.Kind.REDEEM
 
     def agree(_form: object) -> str:

@@ -28,10 +28,10 @@ from mulin.core import gate
 from mulin.core.access import naming
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.language import short_day
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
-from mulin.core.typed import as_uuid
+from mulin.core.language import format_short_date
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
+from mulin.core.typed import parse_uuid
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -50,7 +50,9 @@ def _hers(viewer: Viewer) -> QuerySet[Clearing]:
     """Return all settlements for the sub-district, and for a community those that include it."""
     if clearing.keeps_street(viewer):
         return Clearing.objects.all()
-    return Clearing.objects.filter(pk__in=gate.visible(Signature.objects.all(), viewer, "read").values("clearing"))
+    return Clearing.objects.filter(
+        pk__in=gate.filter_visible(Signature.objects.all(), viewer, "read").values("clearing")
+    )
 
 
 class SignatureForm(forms.Form):
@@ -74,12 +76,12 @@ def _build_state(row: Clearing) -> Cell:
     )
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def clearings(request: Request) -> HttpResponse:
     """List the settlements, with the hours that each community gave and received."""
     viewer, every = request.viewer, between.standing()
     if "row" in request.POST:  # a form of the page on which all settlements stood
-        if (uuid := as_uuid(request.POST["row"])) and _hers(viewer).filter(uuid=uuid).exists():
+        if (uuid := parse_uuid(request.POST["row"])) and _hers(viewer).filter(uuid=uuid).exists():
             return _serve_clearing(request, uuid)
         messages.error(request, _("这张结算单已经作废了，请看现在的这一张。"))
         return redirect("timebank:clearings")
@@ -103,7 +105,7 @@ def clearings(request: Request) -> HttpResponse:
         columns=[
             Column(
                 gettext_lazy("制单日期"),
-                lambda row: Cell(local_day(row.drawn_at), reverse("timebank:clearing", args=[row.uuid])),
+                lambda row: Cell(to_local_date(row.drawn_at), reverse("timebank:clearing", args=[row.uuid])),
                 sort="drawn_at",
             ),
             Column(
@@ -135,7 +137,7 @@ def clearings(request: Request) -> HttpResponse:
 
 
 def _list_history(row: Clearing, lines: list[Signature]) -> list[TimelineItem]:
-    who = naming.names(f"login:{ref}" for ref in (row.drawn_by, row.agreed_by))
+    who = naming.get_public_actor_names(f"login:{ref}" for ref in (row.drawn_by, row.agreed_by))
     signed = [
         TimelineItem(line.signed_at, _("%(place)s签字") % {"place": line.place.title}, str(line.signer or ""))
         for line in lines
@@ -195,7 +197,7 @@ def _serve_clearing(request: Request, uuid: UUID) -> HttpResponse:
             _("作废"), discard, offered=waits, icon="trash-2", note=_("结算单和已有的签字一并删除，可以重新生成。")
         )
     record = Record(
-        title=_("%(day)s的结算单") % {"day": short_day(local_day(row.drawn_at))},
+        title=_("%(day)s的结算单") % {"day": format_short_date(to_local_date(row.drawn_at))},
         url=reverse("timebank:clearing", args=[uuid]),
         parent=Link(_("社区结算"), listed),
         template="timebank/clearing.html",
@@ -219,13 +221,13 @@ def _serve_clearing(request: Request, uuid: UUID) -> HttpResponse:
     )
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def show_clearing(request: Request, uuid: UUID) -> HttpResponse:
     """Show a settlement between communities, with its signatures."""
     return _serve_clearing(request, uuid)
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def clearing_pdf(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a settlement, for the communities to sign."""
     return shared_paper.clearing(get_object_or_404(_hers(request.viewer), uuid=uuid))

@@ -24,14 +24,15 @@ from mulin.apps.timebank.queries.rules import rules_end
 from mulin.apps.timebank.rules.sentences import spoken
 from mulin.apps.timebank.table import help_table
 from mulin.core import gate
-from mulin.core.access.person_lookup import named
-from mulin.core.exports import Disclosure, uuids_in
-from mulin.core.pages import Request, page
+from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.exports import Disclosure, iter_column_uuids
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.list_filters import build_community_filter
-from mulin.core.places.queries import community_title
-from mulin.core.typed import as_uuid
+from mulin.core.places.queries import get_community_title
+from mulin.core.typed import parse_uuid
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     BulkAction,
     Cell,
     ChoiceFilter,
@@ -40,9 +41,8 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
-    Subject,
     serve_action,
     serve_list,
 )
@@ -84,22 +84,24 @@ def _build_approval(request: Request, ticked: list[Help]) -> Action:
     return Action(_("批量审核通过"), approve, note=note, success="")
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def list_helps(request: Request) -> HttpResponse:
     """List the time bank's help records in one state, by default those awaiting approval."""
     viewer, asked = request.viewer, request.GET.get("state", "")
     state = asked if asked in {*HELP_STATES, EVERYTHING} else str(State.CONFIRMED)
-    every = gate.visible(Help.objects.select_related("helper", "served"), viewer, "desk").order_by("-asked_at", "-pk")
+    every = gate.filter_visible(Help.objects.select_related("helper", "served"), viewer, "desk").order_by(
+        "-asked_at", "-pk"
+    )
     views = [
-        ListView(HELP_STATES[code][0], "?" if code == State.CONFIRMED and asked != code else f"?state={code}", count)
+        ListTab(HELP_STATES[code][0], "?" if code == State.CONFIRMED and asked != code else f"?state={code}", count)
         for code, count in helps.piles(viewer).items()
         if count or code != helps.DISPUTED
     ]
-    views += [ListView(HELP_STATES[code][0], f"?state={code}") for code in (State.CREDITED, State.REFUSED)]
+    views += [ListTab(HELP_STATES[code][0], f"?state={code}") for code in (State.CREDITED, State.REFUSED)]
     listing = Listing(
         title=gettext_lazy("爱心储蓄卡"),
         rows=every if state == EVERYTHING else helps.of_state(viewer, state),
-        views=[*views, ListView(_("全部"), f"?state={EVERYTHING}")],
+        views=[*views, ListTab(_("全部"), f"?state={EVERYTHING}")],
         filters=[
             SearchFilter(_("志愿者或服务对象"), ["helper__name", "served__name"]),
             ChoiceFilter("service", _("服务内容"), Service.choices),
@@ -112,7 +114,7 @@ def list_helps(request: Request) -> HttpResponse:
                 lambda row: Cell(name_sides(row), reverse("timebank:help", args=[row.uuid]), row.words),
             ),
             Column(_("服务内容"), lambda row: row.get_service_display(), sort="service"),
-            Column(_("社区"), lambda row: community_title(row.place_path), sort="place_path"),
+            Column(_("社区"), lambda row: get_community_title(row.place_path), sort="place_path"),
             Column(_("服务时间"), _build_time_cell, sort="planned_from"),
             Column(
                 _("记入时长"),
@@ -129,7 +131,7 @@ def list_helps(request: Request) -> HttpResponse:
         urgent=lambda row: row.objected_at is not None,
         export=Export(
             lambda rows: Disclosure(
-                uuids_in(rows, "helper__uuid", "served__uuid"), "hours", gettext_noop("导出帮忙的记录")
+                iter_column_uuids(rows, "helper__uuid", "served__uuid"), "hours", gettext_noop("导出帮忙的记录")
             ),
             help_table,
         ),
@@ -140,12 +142,12 @@ def list_helps(request: Request) -> HttpResponse:
 
 
 def _find_open_help(request: Request) -> Help | None:
-    uuid = as_uuid(request.GET.get("for", ""))
-    rows = gate.visible(Help.objects.select_related("helper", "served"), request.viewer, "desk")
+    uuid = parse_uuid(request.GET.get("for", ""))
+    rows = gate.filter_visible(Help.objects.select_related("helper", "served"), request.viewer, "desk")
     return rows.filter(uuid=uuid, state__in=[State.ASKED, State.OFFERED, State.PLANNED]).first() if uuid else None
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def plan(request: Request) -> HttpResponse:
     """Let staff arrange a help in advance; the `for` parameter names the request or offer that it fulfils."""
     viewer, row = request.viewer, _find_open_help(request)
@@ -163,8 +165,14 @@ def plan(request: Request) -> HttpResponse:
 
     def arrange(form: PlanForm) -> str:
         data = form.cleaned_data
-        helper = row.helper if row and row.helper else named(form, "helper", viewer)
-        served = row.served if row and row.served else named(form, "served", viewer) if data["served"] else None
+        helper = row.helper if row and row.helper else resolve_person_field(form, "helper", viewer)
+        served = (
+            row.served
+            if row and row.served
+            else resolve_person_field(form, "served", viewer)
+            if data["served"]
+            else None
+        )
         said = helping.Plan(
             data["service"], helper, served, *form.span(), data["from_card"], data["risky"], data["insurance"]
         )
@@ -180,13 +188,13 @@ def plan(request: Request) -> HttpResponse:
         note=_("双方会收到通知。只有事先安排的服务才能记入时长。"),
         success=_("已安排。可以打印服务单带去，结束后请服务对象签名。"),
     )
-    subject = Subject(title=_("爱心储蓄卡"), url=reverse("timebank:desk"))
+    subject = ActionSubject(title=_("爱心储蓄卡"), url=reverse("timebank:desk"))
     if row is not None:
-        subject = Subject(
+        subject = ActionSubject(
             title=row.get_service_display(),
             url=reverse("timebank:help", args=[row.uuid]),
             parent=link_records(),
             facts="timebank/help_facts.html",
-            context=lambda: {"row": row, "where": community_title(row.place_path)},
+            context=lambda: {"row": row, "where": get_community_title(row.place_path)},
         )
     return serve_action(request, subject, action)

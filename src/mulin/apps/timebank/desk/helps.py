@@ -35,11 +35,11 @@ from mulin.apps.timebank.rules.laws import record_by
 from mulin.apps.timebank.rules.people import took_part
 from mulin.core import gate
 from mulin.core.access import naming
-from mulin.core.access.person_lookup import named
+from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import community_title
-from mulin.core.records.days import local_day
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import get_community_title
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_action, serve_record
 
 State = Help.State
@@ -63,7 +63,10 @@ STEPS_DONE: dict[str, int] = {
 
 def _list_history(row: Help) -> list[TimelineItem]:
     refs = (row.arranger, row.recorder, row.confirmer, row.approver, row.answered_by)
-    who = {ref.removeprefix("login:"): name for ref, name in naming.names(f"login:{ref}" for ref in refs).items()}
+    who = {
+        ref.removeprefix("login:"): name
+        for ref, name in naming.get_public_actor_names(f"login:{ref}" for ref in refs).items()
+    }
     who |= {str(person.uuid): person.name for person in (row.helper, row.served) if person}
     items = []
     if row.asked_at != row.planned_at:
@@ -112,7 +115,7 @@ def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str,
     how: dict[str, Any] = {"row": row, "by": request.viewer, "now": now}
     state = "" if row.objected_at else row.state
     mine = "" if _had_part(row, request.viewer) else state
-    late = row.planned_from and local_day(now) > record_by(local_day(row.planned_from))
+    late = row.planned_from and to_local_date(now) > record_by(to_local_date(row.planned_from))
     credited = _("时长记入志愿者的储蓄卡，此后只能更正。")
 
     def record_times(form: GivenForm) -> None:
@@ -212,8 +215,8 @@ def _build_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[
         correcting.correct(began=began, ended=ended, **how)
 
     def correct_people(form: PeopleForm) -> None:
-        served = named(form, "served", viewer) if form.cleaned_data["served"] else None
-        correcting.correct_people(helper=named(form, "helper", viewer), served=served, **how)
+        served = resolve_person_field(form, "served", viewer) if form.cleaned_data["served"] else None
+        correcting.correct_people(helper=resolve_person_field(form, "helper", viewer), served=served, **how)
 
     return {
         "answer": Action(
@@ -269,7 +272,7 @@ def _build_context(row: Help, viewer: Viewer) -> dict[str, Any]:
         "sides": name_sides(row),
         "state": build_help_state(row),
         "steps": steps,
-        "where": community_title(row.place_path),
+        "where": get_community_title(row.place_path),
         "worth": claims.worth(row) if row.state == State.CONFIRMED else None,
         "had_part": _had_part(row, viewer),
         "before": helps.others(row)[:5] if row.state in {State.CONFIRMED, State.HELD} else (),
@@ -277,11 +280,11 @@ def _build_context(row: Help, viewer: Viewer) -> dict[str, Any]:
     }
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def one(request: Request, uuid: UUID) -> HttpResponse:
     """Show one help to staff; the slip's QR code leads here, and a task's `?do=next` opens the next step."""
     viewer, now = request.viewer, timezone.now()
-    row = gate.get(Help.objects.select_related("helper", "served"), viewer, "desk", uuid=uuid)
+    row = gate.get_visible_or_404(Help.objects.select_related("helper", "served"), viewer, "desk", uuid=uuid)
     record = Record(
         title=row.get_service_display(),
         url=request.path,
@@ -309,9 +312,9 @@ def one(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, record, actions, next_step=next_step, links=links)
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def slip_pdf(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of the slip that a helper takes along; its QR code identifies the help, so it counts once."""
     viewer = request.viewer
-    row = gate.get(Help.objects.select_related("helper", "served"), viewer, "desk", uuid=uuid)
+    row = gate.get_visible_or_404(Help.objects.select_related("helper", "served"), viewer, "desk", uuid=uuid)
     return paper.slip(request, row)

@@ -17,22 +17,22 @@ from mulin.apps.timebank.models import Help
 from mulin.apps.timebank.queries.helps import unreported
 from mulin.apps.timebank.rules.sentences import spoken
 from mulin.apps.timebank.table import report_table
-from mulin.core.exports import Disclosure, uuids_in
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import community_title
-from mulin.core.records.days import local_day, midnight
+from mulin.core.exports import Disclosure, iter_column_uuids
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import get_community_title
+from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.workbench import Action, Cell, Column, Export, Listing, serve_list
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def report(request: Request) -> HttpResponse:
     """List the unreported hours for export; there are no filters, because all are marked as reported at once."""
     now = timezone.now()
-    rows = unreported(request.viewer, midnight(local_day(now)))
+    rows = unreported(request.viewer, start_of_day(to_local_date(now)))
     mark = Action(
         _("标记为已上报"),
         lambda form: mark_reported(**form.cleaned_data, by=request.viewer, now=now),
-        partial(ReportedForm, initial={"before": local_day(now)}),
+        partial(ReportedForm, initial={"before": to_local_date(now)}),
         offered=rows.exists(),
         note=_("请先把导出的记录录入全国志愿服务信息系统。以后更正过的会重新列出。"),
         icon="check",
@@ -51,10 +51,12 @@ def report(request: Request) -> HttpResponse:
             Column(_("服务时间"), "began", sort="began"),
             Column(_("记入时长"), lambda row: spoken(row.minutes if row.state == Help.State.CREDITED else 0)),
             Column(_("已上报时长"), lambda row: spoken(row.reported) if row.reported else ""),
-            Column(_("记录单位"), lambda row: community_title(row.place_path), sort="place_path"),
+            Column(_("记录单位"), lambda row: get_community_title(row.place_path), sort="place_path"),
         ],
         export=Export(
-            lambda found: Disclosure(uuids_in(found, "helper__uuid"), "hours", gettext_noop("上报志愿服务时间")),
+            lambda found: Disclosure(
+                iter_column_uuids(found, "helper__uuid"), "hours", gettext_noop("上报志愿服务时间")
+            ),
             report_table,
         ),
         actions={"mark": mark},

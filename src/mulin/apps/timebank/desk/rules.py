@@ -13,14 +13,14 @@ from mulin.apps.timebank.models import RuleSet
 from mulin.apps.timebank.queries.rules import chosen, rules_end
 from mulin.apps.timebank.rules.laws import laws
 from mulin.apps.timebank.rules.packs import packs
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.calendar import VERB
 from mulin.core.workbench import Action, Record, serve_record
 
 ROWS = 20
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def rules(request: Request) -> HttpResponse:
     """Show the time bank's rule sets with their dates and sources, and a form to adopt new rules."""
     choose = Action(

@@ -19,30 +19,30 @@ from mulin.apps.timebank.queries import served
 from mulin.apps.timebank.rules.sentences import spoken
 from mulin.apps.timebank.table import team_table
 from mulin.core import gate
-from mulin.core.access.person_lookup import named
-from mulin.core.exports import NOBODY, Disclosure, uuids_in
+from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.exports import NOBODY, Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.groups import actions as groups
-from mulin.core.groups.models import Group, Kind, Membership
-from mulin.core.groups.queries import members
-from mulin.core.groups.table import member_table
-from mulin.core.pages import Request, page
+from mulin.core.groups.models import Group, GroupKind, Membership
+from mulin.core.groups.queries import list_group_memberships
+from mulin.core.groups.table import build_member_export_rows
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.calling import build_call_cell
 from mulin.core.places.list_filters import build_community_filter
-from mulin.core.places.queries import community_title
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import get_community_title
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, BulkAction, Cell, Column, Export, Link, Listing, SearchFilter, serve_list
 
 
 def _teams(viewer: Viewer) -> QuerySet[Group]:
-    rows = Group.objects.filter(viewer.build_scope_filter(VERB), kind=Kind.TEAM, ended_on=None)
+    rows = Group.objects.filter(viewer.build_scope_filter(VERB), kind=GroupKind.TEAM, ended_on=None)
     return rows.select_related("place").order_by("place_path", "name", "pk")
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def teams(request: Request) -> HttpResponse:
     """List the volunteer teams with this year's totals; the totals cannot be sorted, to avoid a ranking."""
-    viewer, year = request.viewer, local_day(timezone.now()).year
+    viewer, year = request.viewer, to_local_date(timezone.now()).year
     listing = Listing(
         title=gettext_lazy("义工联合会"),
         subtitle=_("%(year)s 年，按社区排列，不排名") % {"year": year},
@@ -65,15 +65,17 @@ def teams(request: Request) -> HttpResponse:
     return serve_list(request, listing, "timebank/list.html", {"section": "teams"})
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def team(request: Request, uuid: UUID) -> HttpResponse:
     """List a volunteer team's members; individual hours appear only on their own cards."""
     viewer, now = request.viewer, timezone.now()
-    row, today = gate.get(_teams(viewer), viewer, "read", uuid=uuid), local_day(now)
-    whole, may_edit = served.teams(today.year, [row])[0][2], gate.may(viewer, "edit", row)
+    row, today = gate.get_visible_or_404(_teams(viewer), viewer, "read", uuid=uuid), to_local_date(now)
+    whole, may_edit = served.teams(today.year, [row])[0][2], gate.has_permission(viewer, "edit", row)
     join = Action(
         _("新增队员"),
-        lambda form: groups.join(group=row, person=named(form, "name", viewer), by=viewer, now=now),
+        lambda form: groups.add_group_member(
+            group=row, person=resolve_person_field(form, "name", viewer), by=viewer, now=now
+        ),
         MemberForm,
         note=_("队员今年的服务时长计入本队的合计。"),
         icon="plus",
@@ -82,7 +84,7 @@ def team(request: Request, uuid: UUID) -> HttpResponse:
     def build_leaving(ticked: list[Membership]) -> Action:
         def leave(_form: object) -> None:
             for member in ticked:
-                groups.leave(group=row, person=member.person, by=viewer, now=now)
+                groups.end_group_membership(group=row, person=member.person, by=viewer, now=now)
 
         return Action(_("登记退队"), leave, note=_("个人储蓄卡里的时长不受影响。"))
 
@@ -91,7 +93,7 @@ def team(request: Request, uuid: UUID) -> HttpResponse:
         subtitle=_("%(year)s 年服务次数：%(times)s，时长：%(time)s")
         % {"year": today.year, "times": whole.times, "time": spoken(whole.minutes)},
         parent=Link(_("义工联合会"), reverse("timebank:teams")),
-        rows=members(row, today, viewer=viewer),
+        rows=list_group_memberships(row, today, viewer=viewer),
         filters=[SearchFilter(_("姓名"), ["person__name"])],
         columns=[
             Column(
@@ -99,7 +101,7 @@ def team(request: Request, uuid: UUID) -> HttpResponse:
                 lambda one: Cell(one.person.name, reverse("timebank:account", args=[one.person.uuid])),
                 sort="person__name",
             ),
-            Column(_("社区"), lambda one: community_title(one.person.place_path)),
+            Column(_("社区"), lambda one: get_community_title(one.person.place_path)),
             Column(_("入队日期"), "starts_on", sort="starts_on"),
             Column(_("电话"), lambda one: build_call_cell(one.person, viewer)),
         ],
@@ -111,18 +113,18 @@ def team(request: Request, uuid: UUID) -> HttpResponse:
         default_post="leave" if "leave" in request.POST else "join",
         links=[Link(_("打印登记表"), reverse("timebank:team_pdf", args=[uuid]), "printer")],
         export=Export(
-            lambda rows: Disclosure(uuids_in(rows, "person__uuid"), "name", gettext_noop("导出义工队的名单")),
-            member_table,
+            lambda rows: Disclosure(iter_column_uuids(rows, "person__uuid"), "name", gettext_noop("导出义工队的名单")),
+            build_member_export_rows,
         ),
         empty=_("还没有队员"),
     )
     return serve_list(request, listing)
 
 
-@page(verb=VERB)
+@declare_page_access(verb=VERB)
 def team_pdf(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a volunteer team's roster, to take along and write on."""
-    viewer, today = request.viewer, local_day(timezone.now())
-    row = gate.get(_teams(viewer), viewer, "read", uuid=uuid)
-    people = [member.person for member in members(row, today, viewer=viewer)]
+    viewer, today = request.viewer, to_local_date(timezone.now())
+    row = gate.get_visible_or_404(_teams(viewer), viewer, "read", uuid=uuid)
+    people = [member.person for member in list_group_memberships(row, today, viewer=viewer)]
     return shared_paper.team(row, people, today=today)

@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from mulin.apps.timebank.models import Relation, Service
-from mulin.core.fields import TokenField, WholeField
+from mulin.core.fields import TokenField, WholeNumberField
 
 TIME = ("hours", "minutes")
 # what can be done with a card: its title (a wish, where the statement says what was done), what is said, the fields
@@ -41,8 +41,8 @@ class MoveForm(forms.Form):
     to = forms.CharField(label=_("转给谁"), max_length=120, help_text=_("姓名或爱心储蓄卡的卡号"))
     relation = forms.ChoiceField(label=_("是持卡人的"), choices=[("", _("请选")), *Relation.choices])
     service = forms.ChoiceField(label=_("帮什么忙"), choices=Service.choices)
-    hours = WholeField(label=_("几小时"), min_value=0, max_value=10_000, initial=1)
-    minutes = WholeField(label=_("几分钟"), min_value=0, max_value=59, initial=0)
+    hours = WholeNumberField(label=_("几小时"), min_value=0, max_value=10_000, initial=1)
+    minutes = WholeNumberField(label=_("几分钟"), min_value=0, max_value=59, initial=0)
     words = forms.CharField(label=_("要做什么、为什么"), required=False, max_length=200, help_text=_("只有社工看得到"))
 
     def __init__(self, what: str, *args: Any, own: bool = False, **kwargs: Any) -> None:

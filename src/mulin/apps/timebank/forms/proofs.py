@@ -8,7 +8,7 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.timebank.rules.packs import packs
-from mulin.core.fields import DayField, WholeField
+from mulin.core.fields import DayField, WholeNumberField
 
 # what is typed, the figure of the rules it is, and how much one of it counts there
 FIGURES = {
@@ -50,7 +50,7 @@ class RulesForm(forms.Form):
     starts_on = DayField(label=_("生效日期"))
     ends_on = DayField(label=_("截止日期"), required=False, help_text=_("试行的才填；后面的日子要另定规则"))
 
-    day_hours = WholeField(
+    day_hours = WholeNumberField(
         label=_("一天最多记几小时"),
         required=False,
         min_value=1,
@@ -58,9 +58,9 @@ class RulesForm(forms.Form):
         help_text=_("空着，就照上面选的"),
         error_messages={"max_value": _("一天只有 24 小时。")},
     )
-    store_hours = WholeField(label=_("一个人最多存几小时"), required=False, min_value=1, max_value=100_000)
-    years = WholeField(label=_("存满几年过期"), required=False, min_value=1, max_value=50)
-    redeem_age = WholeField(label=_("满几岁才能兑换服务"), required=False, min_value=1, max_value=100)
+    store_hours = WholeNumberField(label=_("一个人最多存几小时"), required=False, min_value=1, max_value=100_000)
+    years = WholeNumberField(label=_("存满几年过期"), required=False, min_value=1, max_value=50)
+    redeem_age = WholeNumberField(label=_("满几岁才能兑换服务"), required=False, min_value=1, max_value=100)
     decided = forms.CharField(
         label=_("依据"), required=False, max_length=300, help_text=_("改了数字的要写，大家看得到")
     )

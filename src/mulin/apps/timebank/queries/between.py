@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from django.db.models import Sum
 
 from mulin.apps.timebank.models import Account, Clearing, Help
-from mulin.core.places.queries import communities, community_path
+from mulin.core.places.queries import get_community_path, list_communities
 
 
 @dataclass(frozen=True)
@@ -31,11 +31,11 @@ class Standing:
 
 def standing() -> list[Standing]:
     """Return every community's balance of hours with the others; the open minutes sum to 0."""
-    every = list(communities())
+    every = list(list_communities())
     known, gave, got = {one.path for one in every}, defaultdict[str, int](int), defaultdict[str, int](int)
     rows = Help.objects.filter(state=Help.State.CREDITED).exclude(home_path="").order_by()
     for home, place, minutes in rows.values_list("home_path", "place_path").annotate(all=Sum("minutes")):
-        there = community_path(place)
+        there = get_community_path(place)
         if there != home and {there, home} <= known:  # help for the street itself is owed by nobody
             gave[home] += minutes
             got[there] += minutes

@@ -10,7 +10,7 @@ from django.db.models import Case, Count, F, IntegerField, Q, QuerySet, Value, W
 from mulin.apps.timebank.models import Help
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.people.availability import Span
+from mulin.core.people.availability import BusyPeriod
 
 State = Help.State
 # what the desk looks at, the most urgent first
@@ -21,14 +21,16 @@ COUNTED = Case(When(state=State.CREDITED, then=F("minutes")), default=0, output_
 
 def of_state(viewer: Viewer, state: str) -> QuerySet[Help]:
     """Return a worker's help records in one state: open ones oldest first, decided ones latest first."""
-    rows = gate.visible(Help.objects.select_related("helper", "served"), viewer, "desk")
+    rows = gate.filter_visible(Help.objects.select_related("helper", "served"), viewer, "desk")
     rows = rows.filter(objected_at__isnull=False) if state == DISPUTED else rows.filter(state=state, objected_at=None)
     return rows.order_by("planned_from", "asked_at", "pk") if state in PILES else rows.order_by("-decided_at", "-pk")
 
 
 def piles(viewer: Viewer) -> dict[str, int]:
     """Count the help records in each of a worker's queues."""
-    rows = gate.visible(Help.objects.all(), viewer, "desk").filter(Q(state__in=PILES) | Q(objected_at__isnull=False))
+    rows = gate.filter_visible(Help.objects.all(), viewer, "desk").filter(
+        Q(state__in=PILES) | Q(objected_at__isnull=False)
+    )
     pile = Case(When(objected_at=None, then=F("state")), default=Value(DISPUTED))
     found = dict(rows.annotate(pile=pile).order_by().values_list("pile").annotate(n=Count("pk")))
     return {state: found.get(state, 0) for state in PILES}
@@ -36,7 +38,7 @@ def piles(viewer: Viewer) -> dict[str, int]:
 
 def unreported(viewer: Viewer, before: datetime) -> QuerySet[Help]:
     """Return help decided before a moment whose minutes differ from those in the national volunteer system."""
-    rows = gate.visible(Help.objects.select_related("helper"), viewer, "desk")
+    rows = gate.filter_visible(Help.objects.select_related("helper"), viewer, "desk")
     rows = rows.filter(state__in=[State.CREDITED, State.REFUSED, State.DROPPED], decided_at__lt=before)
     return rows.exclude(helper=None).exclude(reported=COUNTED).order_by("ended", "pk")
 
@@ -47,12 +49,14 @@ def of_person(person: str) -> QuerySet[Help]:
     return rows.select_related("helper", "served").order_by("-asked_at", "-pk")
 
 
-def coming(people: Collection[int], first: datetime, last: datetime) -> list[Span]:
+def coming(people: Collection[int], first: datetime, last: datetime) -> list[BusyPeriod]:
     """Return when these people are planned to help between two moments, for checking availability."""
     rows = Help.objects.filter(
         helper__in=people, state=State.PLANNED, planned_from__lt=last, planned_until__gt=first
     ).values_list("helper", "planned_from", "planned_until", "uuid")
-    return [Span(person, starts, ends, str(uuid)) for person, starts, ends, uuid in rows if person and starts and ends]
+    return [
+        BusyPeriod(person, starts, ends, str(uuid)) for person, starts, ends, uuid in rows if person and starts and ends
+    ]
 
 
 def others(row: Help) -> QuerySet[Help]:

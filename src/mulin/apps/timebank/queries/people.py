@@ -11,7 +11,7 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people import queries as people
 from mulin.core.people.models import Person
-from mulin.core.refusals import Refusal, need
+from mulin.core.refusals import Refusal, require
 
 
 def bearing(number: int) -> Q:
@@ -22,15 +22,17 @@ def bearing(number: int) -> Q:
 def need_not_lost(text: str, viewer: Viewer) -> None:
     """Refuse a card number that was reported lost, telling the worker to take the card back."""
     if is_number(text):
-        lost = LostCard.objects.filter(number=int(text), holder__in=gate.visible(Holder.objects.all(), viewer, "desk"))
-        need(not lost.exists(), _("这张卡挂失了，不能再用，请收回。持卡人有新卡，可以按姓名查。"))
+        lost = LostCard.objects.filter(
+            number=int(text), holder__in=gate.filter_visible(Holder.objects.all(), viewer, "desk")
+        )
+        require(not lost.exists(), _("这张卡挂失了，不能再用，请收回。持卡人有新卡，可以按姓名查。"))
 
 
 def by_number(text: str, viewer: Viewer) -> Holder | None:
     """Return the holder of a card number, or None if it is no valid number or the viewer may not see it."""
     if not is_number(text):
         return None
-    rows = gate.visible(Holder.objects.select_related("person"), viewer, "desk")
+    rows = gate.filter_visible(Holder.objects.select_related("person"), viewer, "desk")
     return rows.filter(bearing(int(text))).first()
 
 
@@ -52,7 +54,7 @@ def own_card(person: Person) -> Holder:
 def to_close(viewer: Viewer) -> QuerySet[Holder]:
     """Return the unclosed cards of people who moved away or died, earliest departure first."""
     used = Account.objects.exclude(status="closed").values("pk")
-    rows = gate.visible(Holder.objects.filter(person__left_on__isnull=False, account__in=used), viewer, "desk")
+    rows = gate.filter_visible(Holder.objects.filter(person__left_on__isnull=False, account__in=used), viewer, "desk")
     return rows.select_related("person").order_by("person__left_on", "pk")
 
 
@@ -69,7 +71,7 @@ def card_of(text: str, viewer: Viewer) -> Person:
     try:
         return meant(text, viewer)
     except Refusal:
-        gone = people.gone(text, viewer)
+        gone = people.list_departed_by_name(text, viewer)
         if len(gone) != 1:
             raise
         return gone[0]
@@ -78,4 +80,4 @@ def card_of(text: str, viewer: Viewer) -> Person:
 def meant(text: str, viewer: Viewer) -> Person:
     """Return the one person identified by a card number such as `100016`, or by the usual people search."""
     holder = by_number(text, viewer)
-    return holder.person if holder is not None else people.meant(text, viewer)
+    return holder.person if holder is not None else people.get_person_by_typed_name(text, viewer)

@@ -12,7 +12,7 @@ from mulin.apps.timebank.book import policy_of
 from mulin.apps.timebank.models import Relation, RuleSet
 from mulin.apps.timebank.rules.packs import packs
 from mulin.apps.timebank.rules.sentences import spoken
-from mulin.core.language import in_english
+from mulin.core.language import is_english_active
 from mulin.engines.ledger import Policy
 
 YEAR = 365  # days
@@ -44,7 +44,7 @@ def chosen(row: RuleSet) -> Chosen:
 
 
 def _said(rules: Policy) -> str:
-    space, comma = (" ", ", ") if in_english() else ("", "、")
+    space, comma = (" ", ", ") if is_english_active() else ("", "、")
     said = []
     if rules.day_cap:
         said.append(_("一天最多记 %(time)s。") % {"time": spoken(rules.day_cap)})

@@ -8,7 +8,7 @@ from datetime import date
 
 from mulin.apps.timebank.checks import CHAIN
 from mulin.apps.timebank.models import Posting
-from mulin.core.records.queries import latest_day
+from mulin.core.records.queries import find_latest_sealed_day
 
 SHOWN = 16  # characters of a hash that people compare
 
@@ -25,7 +25,7 @@ class Sealed:
 
 def sealed() -> Sealed | None:
     """Return the ledger head recorded in the latest daily check code, or None if there is none yet."""
-    day = latest_day()
+    day = find_latest_sealed_day()
     end = json.loads(day.heads).get(CHAIN) if day else None
     return Sealed(day.date, end["seq"], end["head"][:SHOWN], day.code) if day and end and end["seq"] else None
 

@@ -15,8 +15,8 @@ from mulin.apps.timebank import book
 from mulin.apps.timebank.models import Account, Holder, Posting
 from mulin.core.groups.models import Group, Membership
 from mulin.core.people.models import Person
-from mulin.core.places.queries import communities, community_path
-from mulin.core.records.days import end_of, midnight
+from mulin.core.places.queries import get_community_path, list_communities
+from mulin.core.records.days import end_of_day, start_of_day
 
 LEAST = 10  # figures about fewer people are not shown to everybody
 
@@ -30,7 +30,7 @@ def given(first: date, last: date, person: str = "") -> QuerySet[Posting]:
     right = Posting.objects.filter(settles=OuterRef("number"), phase="settled").exclude(reversed_)
     rows = Posting.objects.filter(kind__in=["earn", "exchange"], visit__isnull=False).exclude(reversed_)
     rows = rows.filter(Q(phase="posted") | Exists(right))
-    rows = rows.filter(began__gte=book.seconds(midnight(first)), began__lt=book.seconds(end_of(last)))
+    rows = rows.filter(began__gte=book.seconds(start_of_day(first)), began__lt=book.seconds(end_of_day(last)))
     if not person:
         return rows
     merged = Person.records.filter(merged_into__uuid=person).values_list("uuid", flat=True)  # the ledger keeps both
@@ -65,10 +65,10 @@ def year(number: int) -> tuple[Sum | None, list[tuple[str, Sum]]]:
     homes = dict(Holder.objects.values_list("account", "place_path"))
     found: dict[str, Sum] = defaultdict(Sum)
     for account, times, minutes in rows.annotate(times=Count("number"), all=Total("minutes")):
-        found[community_path(homes[account]) if account in homes else ""] += Sum(times, minutes, 1)
+        found[get_community_path(homes[account]) if account in homes else ""] += Sum(times, minutes, 1)
     safe = not_told_by_difference(found)
     return reduce(add, found.values(), Sum()).shown, [
-        (place.title, safe[place.path]) for place in communities() if place.path in safe
+        (place.title, safe[place.path]) for place in list_communities() if place.path in safe
     ]
 
 
@@ -105,7 +105,7 @@ class PoolYear:
 def pool_year(number: int) -> PoolYear:
     """Return the public pool's donations, surpluses and grants in a year, without reversed postings."""
     reversed_ = Exists(Posting.objects.filter(reverses=OuterRef("number")))
-    first, last = book.seconds(midnight(date(number, 1, 1))), book.seconds(end_of(date(number, 12, 31)))
+    first, last = book.seconds(start_of_day(date(number, 1, 1))), book.seconds(end_of_day(date(number, 12, 31)))
     rows = Posting.objects.filter(kind__in=["donate", "surplus", "grant"], phase="posted", at__gte=first, at__lt=last)
     found = {
         kind: (minutes, people)

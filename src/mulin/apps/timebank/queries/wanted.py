@@ -6,7 +6,7 @@ from collections import Counter
 from typing import NamedTuple
 
 from mulin.apps.timebank.models import Help, Service
-from mulin.core.places.queries import community_path, community_title
+from mulin.core.places.queries import get_community_path, get_community_title
 
 
 class Wanted(NamedTuple):
@@ -29,7 +29,7 @@ class Wanted(NamedTuple):
     @property
     def community(self) -> str:
         """Return the name of the community where the service is wanted."""
-        return community_title(self.path)
+        return get_community_title(self.path)
 
 
 def wanted(home: str = "") -> list[Wanted]:
@@ -37,5 +37,7 @@ def wanted(home: str = "") -> list[Wanted]:
     rows = Help.objects.filter(state=Help.State.ASKED, helper=None, service__in=Service.values).order_by(
         "asked_at", "pk"
     )
-    counted = Counter((community_path(path), service) for path, service in rows.values_list("place_path", "service"))
+    counted = Counter(
+        (get_community_path(path), service) for path, service in rows.values_list("place_path", "service")
+    )
     return sorted((Wanted(*key, n) for key, n in counted.items()), key=lambda one: one.path != home)

@@ -7,14 +7,14 @@ from datetime import date
 
 from django.utils.translation import gettext as _
 
-from mulin.core.records.calendar import calendar
+from mulin.core.records.calendar import get_cached_calendar
 
 RECORD_DAYS = 10  # working days
 
 
 def record_by(ended: date) -> date:
     """Return the last day for recording a help that ended on a given day."""
-    return calendar().add_working_days(ended, RECORD_DAYS)
+    return get_cached_calendar().add_working_days(ended, RECORD_DAYS)
 
 
 @dataclass(frozen=True)

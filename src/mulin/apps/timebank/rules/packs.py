@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from mulin.apps.timebank.models import Service
-from mulin.core.language import title
+from mulin.core.language import choose_localized_name
 from mulin.engines.ledger import Policy, flaws
 
 FOLDER = Path(__file__).parent.parent / "packs"
@@ -32,17 +32,17 @@ class Pack:
     @property
     def title(self) -> str:
         """Return the pack's title in the visitor's language."""
-        return title(self.texts["title"], self.texts["title_en"])
+        return choose_localized_name(self.texts["title"], self.texts["title_en"])
 
     @property
     def note(self) -> str:
         """Return a short summary of the pack's rules."""
-        return title(self.texts["note"], self.texts["note_en"])
+        return choose_localized_name(self.texts["note"], self.texts["note_en"])
 
     @property
     def source(self) -> str:
         """Return the source document of the pack's rules."""
-        return title(self.texts["source"], self.texts["source_en"])
+        return choose_localized_name(self.texts["source"], self.texts["source_en"])
 
 
 @cache

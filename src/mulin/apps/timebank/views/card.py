@@ -23,29 +23,29 @@ from mulin.apps.timebank.queries import helps
 from mulin.apps.timebank.queries.statement import statement_of
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
-from mulin.core.people.queries import herself
-from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal, attempt
-from mulin.core.submit import press, status, submit
+from mulin.core.people.queries import get_signed_in_resident
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal, catch_refusal
+from mulin.core.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
 ROWS, ASKED = 10, 3
 LATELY = timedelta(days=30)  # so long help she was given stays on her page, for her to object to
 State = Help.State
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 @never_cache
 def mine(request: Request) -> HttpResponse:
     """Show the viewer's time-bank balance, statement and open help, with a form to request or offer help."""
     viewer, now = request.viewer, timezone.now()
-    person = herself(viewer)
+    person = get_signed_in_resident(viewer)
     form = AskForm(request.POST or None)
     if form.is_valid():
         data = form.cleaned_data
         offers = data.pop("side") == "offer"
-        with submit(form):
+        with refusal_as_form_error(form):
             helping.ask(person=person, offers=offers, by=viewer, now=now, **data)
             messages.success(request, _("记下了。社工找到合适的邻居，就来跟您约时间。"))
             return redirect("timebank:mine")
@@ -64,7 +64,7 @@ def mine(request: Request) -> HttpResponse:
         "asked": Application.objects.filter(person=person).order_by("-pk")[:ASKED],
         "moves": [(what, MOVES[what][0]) for what in OWN if (holder or what == "grant") and not person.left_on],
     }
-    return render(request, "timebank/mine.html", context, status=status(request))
+    return render(request, "timebank/mine.html", context, status=get_form_status_code(request))
 
 
 def _side(row: Help, person: Person) -> str:
@@ -72,23 +72,23 @@ def _side(row: Help, person: Person) -> str:
     return "helper" if row.helper_id == person.pk else "served"
 
 
-@page(signed_in=True, get=False, post=True)
+@declare_page_access(signed_in=True, get=False, post=True)
 def certify(request: Request) -> HttpResponse:
     """Issue the viewer a certificate of hours for this year, the year `before`, or a named year."""
     viewer, now = request.viewer, timezone.now()
     asked = request.POST.get("year", "")
-    year = local_day(now).year - 1 if asked == "before" else helps.year_of(asked, local_day(now))
-    with press(request):
-        row = proving.certify(person=herself(viewer), year=year, by=viewer, now=now)
+    year = to_local_date(now).year - 1 if asked == "before" else helps.year_of(asked, to_local_date(now))
+    with refusal_as_message(request):
+        row = proving.certify(person=get_signed_in_resident(viewer), year=year, by=viewer, now=now)
         return redirect("timebank:proof_pdf", row.uuid)
     return redirect("timebank:mine")
 
 
-@page(signed_in=True)
+@declare_page_access(signed_in=True)
 @never_cache
 def mine_pdf(request: Request) -> HttpResponse:
     """Return the PDF of the viewer's card statement in large print."""
-    person = herself(request.viewer)
+    person = get_signed_in_resident(request.viewer)
     holder = Holder.objects.filter(person=person).select_related("person").first()
     if holder is None:
         raise Http404
@@ -109,16 +109,16 @@ def _do(what: str, row: Help, form: TimesForm, by: Viewer) -> None:
         raise Refusal(_("请写清楚哪天、几点到几点。"))
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 @never_cache
 def own_help(request: Request, uuid: UUID) -> HttpResponse:
     """Show one of the viewer's helps, where the helper records the times and the recipient confirms or objects."""
     viewer = request.viewer
-    person = herself(viewer)
-    row = gate.get(helps.of_person(viewer.person), viewer, "read", uuid=uuid)
+    person = get_signed_in_resident(viewer)
+    row = gate.get_visible_or_404(helps.of_person(viewer.person), viewer, "read", uuid=uuid)
     form = TimesForm.for_help(row, request.POST if "day" in request.POST else None)
     objection = ObjectionForm(request.POST if request.POST.get("do") == "object" else None)
-    with attempt() as tried:
+    with catch_refusal() as tried:
         if request.method == "POST" and not objection.errors:
             if objection.is_bound:
                 objecting.object_to(row=row, by=viewer, now=timezone.now(), **objection.cleaned_data)
@@ -134,4 +134,4 @@ def own_help(request: Request, uuid: UUID) -> HttpResponse:
         "wrong": "" if form.errors else tried.why,
         "objection": objection if objecting.can_object(row, timezone.now()) else None,
     }
-    return render(request, "timebank/own_help.html", context, status=status(request))
+    return render(request, "timebank/own_help.html", context, status=get_form_status_code(request))

@@ -18,16 +18,16 @@ from mulin.apps.timebank.queries.rules import chosen
 from mulin.apps.timebank.queries.sealed import end_at
 from mulin.apps.timebank.rules.laws import laws
 from mulin.core import gate
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people import proofs
-from mulin.core.records.days import local_day
-from mulin.core.submit import WRONG
+from mulin.core.records.days import to_local_date
+from mulin.core.submit import INVALID_FORM_STATUS
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def bank(request: Request) -> HttpResponse:
     """Show the time bank's yearly totals, its current rules, and how to check the ledger."""
-    today = local_day(timezone.now())
+    today = to_local_date(timezone.now())
     number = year_of(request.GET.get("year", ""), today)
     rules = RuleSet.objects.filter(starts_on__lte=today).order_by("-starts_on").first()
     whole, places = served.year(number)
@@ -48,10 +48,10 @@ def bank(request: Request) -> HttpResponse:
     return render(request, "timebank/bank.html", context)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def year_pdf(request: Request) -> HttpResponse:
     """Return the PDF of the time bank's yearly totals, for the notice board."""
-    today = local_day(timezone.now())
+    today = to_local_date(timezone.now())
     return shared_paper.year(request, year_of(request.GET.get("year", ""), today), today=today)
 
 
@@ -60,7 +60,7 @@ def _grouped(typed: str) -> str:
     return "-".join(plain[start : start + 4] for start in range(0, len(plain), 4))
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def proof(request: Request) -> HttpResponse:
     """Compare a printed certificate of hours or of learning with today's records."""
     form, row, holds = NumberForm(request.GET or None), None, False
@@ -74,7 +74,7 @@ def proof(request: Request) -> HttpResponse:
         if row is None:
             form.add_error("number", NumberForm.UNKNOWN)
         elif row.thread:
-            now_stands = proofs.minutes_today(row)
+            now_stands = proofs.recount_certificate_minutes(row)
         else:
             rows = served.given(row.first_on, row.last_on, str(row.person.uuid))
             now_stands = sum(one.minutes for one in rows)
@@ -89,12 +89,14 @@ def proof(request: Request) -> HttpResponse:
         "holds": holds,
         "stands": now_stands,
     }
-    return render(request, "timebank/proof.html", context, status=WRONG if form.is_bound and form.errors else 200)
+    return render(
+        request, "timebank/proof.html", context, status=INVALID_FORM_STATUS if form.is_bound and form.errors else 200
+    )
 
 
-@page(signed_in=True)
+@declare_page_access(signed_in=True)
 def proof_pdf(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a certificate of hours, with the full name, to its holder or a worker."""
     viewer = request.viewer
-    row = gate.get(Proof.objects.select_related("person"), viewer, "read", uuid=uuid, thread=None)
+    row = gate.get_visible_or_404(Proof.objects.select_related("person"), viewer, "read", uuid=uuid, thread=None)
     return paper.proof(request, row)

@@ -18,13 +18,13 @@ from mulin.apps.timebank.forms.skills import OfferForm, WantForm
 from mulin.apps.timebank.models import Service, Skill
 from mulin.apps.timebank.queries.wanted import wanted
 from mulin.core import gate
-from mulin.core.access.person_lookup import named
+from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
-from mulin.core.places.queries import community_title
+from mulin.core.places.queries import get_community_title
 from mulin.core.refusals import Refusal
-from mulin.core.submit import press, status, submit
+from mulin.core.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
 ROWS = 20
 
@@ -40,7 +40,7 @@ def _form(request: Request, kind: type[OfferForm | WantForm]) -> Form | None:
 
 
 def _person(form: Form, viewer: Viewer) -> Person:
-    return named(form, "who", viewer) if "who" in form.fields else Person.objects.get(uuid=viewer.person)
+    return resolve_person_field(form, "who", viewer) if "who" in form.fields else Person.objects.get(uuid=viewer.person)
 
 
 def _volunteer(request: Request) -> HttpResponse:
@@ -48,7 +48,7 @@ def _volunteer(request: Request) -> HttpResponse:
     viewer = request.viewer
     if not viewer.person:
         raise Http404
-    with press(request):
+    with refusal_as_message(request):
         one = next((one for one in wanted() if one.key == request.POST["wanted"]), None)
         if one is None:
             raise Refusal(_("这个忙已经有人帮了，谢谢您。"))
@@ -59,43 +59,43 @@ def _volunteer(request: Request) -> HttpResponse:
     return redirect("timebank:skills")
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def skills(request: Request) -> HttpResponse:
     """List the open help requests and the offered skills, with a form to offer one."""
     if "wanted" in request.POST:
         return _volunteer(request)
     viewer, form, service = request.viewer, _form(request, OfferForm), request.GET.get("service", "")
     if form and form.is_valid():
-        with submit(form):
+        with refusal_as_form_error(form):
             said = {name: form.cleaned_data[name] for name in ("called", "service", "words", "agreed", "key")}
             offering.offer(person=_person(form, viewer), by=viewer, now=timezone.now(), **said)
             messages.success(request, _("登出来了。有邻居要请，社区会来约时间。"))
             return redirect("timebank:skills")
-    rows = gate.visible(Skill.objects.select_related("person"), viewer, "list").order_by("-pk")
+    rows = gate.filter_visible(Skill.objects.select_related("person"), viewer, "list").order_by("-pk")
     shown = Paginator(rows.filter(service=service) if service in Service.values else rows, ROWS)
     listed = shown.get_page(request.GET.get("page"))
-    homes = [(row, community_title(row.person.place_path)) for row in listed]
+    homes = [(row, get_community_title(row.person.place_path)) for row in listed]
     context = {"form": form, "page": listed, "rows": homes, "services": Service.choices, "service": service}
     asked = [one for one in wanted(viewer.home) if service not in Service.values or one.service == service]
-    return render(request, "timebank/skills.html", {**context, "wanted": asked}, status=status(request))
+    return render(request, "timebank/skills.html", {**context, "wanted": asked}, status=get_form_status_code(request))
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def skill(request: Request, uuid: UUID) -> HttpResponse:
     """Show an offered skill, which can be requested or withdrawn here."""
     viewer = request.viewer
-    row = gate.get(Skill.objects.select_related("person"), viewer, "read", uuid=uuid)
+    row = gate.get_visible_or_404(Skill.objects.select_related("person"), viewer, "read", uuid=uuid)
     if "withdraw" in request.POST:
         offering.withdraw(skill=row, by=viewer)
         messages.success(request, _("撤下来了。"))
         return redirect("timebank:skills")
     form = None if str(row.person.uuid) == viewer.person else _form(request, WantForm)
     if form and form.is_valid():
-        with submit(form):
+        with refusal_as_form_error(form):
             said = {name: form.cleaned_data[name] for name in ("words", "key")}
             made = offering.want(skill=row, person=_person(form, viewer), by=viewer, now=timezone.now(), **said)
             messages.success(request, _("记下了。社区来约时间，帮完了记进对方的爱心储蓄卡。"))
             return redirect("timebank:help" if "who" in form.fields else "timebank:own_help", made.uuid)
-    home, hers = community_title(row.person.place_path), gate.may(viewer, "withdraw", row)
+    home, hers = get_community_title(row.person.place_path), gate.has_permission(viewer, "withdraw", row)
     context = {"row": row, "form": form, "home": home, "may_withdraw": hers}
-    return render(request, "timebank/skill.html", context, status=status(request))
+    return render(request, "timebank/skill.html", context, status=get_form_status_code(request))

@@ -14,11 +14,11 @@ from mulin.apps.timebank.actions import applying, moving
 from mulin.apps.timebank.forms.moves import MOVES, OWN, MoveForm
 from mulin.apps.timebank.models import Holder, LostCard
 from mulin.apps.timebank.queries.people import bearing, own_card, relative
-from mulin.core.gate import PASSER_BY
-from mulin.core.pages import Request, page
+from mulin.core.gate import ANONYMOUS
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
-from mulin.core.people.queries import herself
-from mulin.core.submit import status, submit
+from mulin.core.people.queries import get_signed_in_resident
+from mulin.core.submit import get_form_status_code, refusal_as_form_error
 
 
 def _do(what: str, person: Person, form: MoveForm, request: Request) -> str:
@@ -43,17 +43,17 @@ def _do(what: str, person: Person, form: MoveForm, request: Request) -> str:
     return _("记下了。社工看过以后办，结果在这一页看得到。")
 
 
-@page(signed_in=True, post=True)
+@declare_page_access(signed_in=True, post=True)
 @never_cache
 def use(request: Request, what: str) -> HttpResponse:
     """Serve the form for one use of the viewer's own hours."""
     viewer = request.viewer
-    person = herself(viewer)
+    person = get_signed_in_resident(viewer)
     if what not in OWN:
         raise Http404
     form = MoveForm(what, request.POST or None, own=True)
     if request.method == "POST" and form.is_valid():
-        with submit(form):
+        with refusal_as_form_error(form):
             messages.success(request, _do(what, person, form, request))
             return redirect("timebank:mine")
     title, about, _fields = MOVES[what]
@@ -61,15 +61,15 @@ def use(request: Request, what: str) -> HttpResponse:
         request,
         "timebank/use.html",
         {"form": form, "title": title, "about": about},
-        status=status(request),
+        status=get_form_status_code(request),
     )
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def card_door(request: Request, number: int) -> HttpResponse:
     """Redirect a scanned card: a worker to that card, anybody else to their own or the public page."""
     viewer = request.viewer
-    if viewer is not PASSER_BY:
+    if viewer is not ANONYMOUS:
         rows = Holder.objects.filter(viewer.build_scope_filter("hours.keep"), bearing(number)).select_related("person")
         if (holder := rows.first()) is not None:
             return redirect("timebank:account", holder.person.uuid)

@@ -27,18 +27,18 @@ from mulin.apps.voice.rules.promising import NEAREST
 from mulin.apps.voice.rules.relayed import Relayed
 from mulin.apps.voice.rules.rounds import WINDOW_DAYS
 from mulin.core import gate
-from mulin.core.events import CommitmentDelivered, MatterDelivered, publish
+from mulin.core.events import CommitmentDelivered, MatterDelivered, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.groups.queries import office_of_street
+from mulin.core.groups.queries import get_subdistrict_office
 from mulin.core.notifications import retracting
-from mulin.core.notifications.deadlines import Allowance, compute_deadline
+from mulin.core.notifications.deadlines import TimeAllowance, compute_response_deadline
 from mulin.core.records import attachments, way_back
 from mulin.core.records.models import Attachment
-from mulin.core.records.writing import lines_of
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.writing import load_thread_entries
+from mulin.core.refusals import Refusal, require
 
-TO_JUDGE = Allowance(days=WINDOW_DAYS, working_days=5)  # a week of holidays must not pass before anybody can ring
+TO_JUDGE = TimeAllowance(days=WINDOW_DAYS, working_days=5)  # a week of holidays must not pass before anybody can ring
 
 
 @contextmanager
@@ -51,7 +51,7 @@ def _answering(
     `told` says who in the holding unit gave the answer, and when, where a worker records it for the unit.
     """
     with matter_transaction(number, verb, by=by, now=now, key=key) as transition:
-        if str(transition.matter.holder.uuid) not in by.groups and gate.may(by, "answer", transition.matter):
+        if str(transition.matter.holder.uuid) not in by.groups and gate.has_permission(by, "answer", transition.matter):
             transition.writer.on_behalf_of = f"unit:{transition.matter.holder.uuid}"
             transition.relayed = told.build_payload(now) if told else {}
         yield transition
@@ -61,7 +61,7 @@ def _answering(
 def _keep(transition: MatterTransaction, photos: Sequence[Photo], role: str) -> list[str]:
     """Attach photos to the matter as public files and return their SHA-256 hashes."""
     kept = [
-        attachments.keep(
+        attachments.create_attachment(
             transition.matter.thread,
             photo.data,
             role=role,
@@ -91,7 +91,7 @@ def decline(*, number: str, reason: str, by: Viewer, now: datetime, told: Relaye
     """Decline a matter with a reason; it returns to the sub-district office at once and its deadline stays."""
     why = _said(reason, _("请写明为什么不归你们管，最好说出该找谁。"))
     with _answering(number, by, now, told=told) as transition:
-        office = office_of_street()
+        office = get_subdistrict_office()
         # The sub-district office is the last resort: there is nobody to return the matter to.
         if transition.matter.holder_id == office.pk:
             raise Refusal(_("街道办是兜底的，不能再退回。"))
@@ -196,19 +196,19 @@ def deliver(
             return transition.matter
         owed = Commitment.objects.select_related("owner").filter(uuid=commitment, matter=transition.matter).first()
         if owed is not None and str(owed.owner.uuid) not in by.groups:
-            if not gate.may(by, "answer", transition.matter):
+            if not gate.has_permission(by, "answer", transition.matter):
                 raise Refusal(_("这一项是%(unit)s承诺的，由他们来办结。") % {"unit": owed.owner.title})
             transition.writer.on_behalf_of = f"unit:{owed.owner.uuid}"
-        window = compute_deadline(TO_JUDGE, now, rung=True)
+        window = compute_response_deadline(TO_JUDGE, now, rung=True)
         kept = _keep(transition, photos, "after")
         transition.apply_entry(
             "delivered",
             {"id": str(commitment), "text": what, "photos": kept, "window_ends": window.isoformat(), **NEAREST},
         )
         Commitment.objects.filter(uuid=commitment).update(delivered_at=now)
-        publish(CommitmentDelivered(number, str(commitment), now))
+        publish_event(CommitmentDelivered(number, str(commitment), now))
         if not transition.state.open_promises:
-            publish(MatterDelivered(number, now))
+            publish_event(MatterDelivered(number, now))
         return transition.save_and_notify()
 
 
@@ -217,7 +217,7 @@ def explain(*, number: str, text: str, ground: str, by: Viewer, now: datetime) -
     why = _said(text, _("请用大白话说明为什么办不了。"))
     law = _said(ground, _("请写明依据：哪条规定，或者什么实际情况。"))
     with _answering(number, by, now) as transition:
-        window = compute_deadline(TO_JUDGE, now, rung=True)
+        window = compute_response_deadline(TO_JUDGE, now, rung=True)
         transition.apply_entry("explained", {"text": why, "ground": law, "window_ends": window.isoformat()})
         Commitment.objects.filter(matter=transition.matter, delivered_at__isnull=True, dropped_at__isnull=True).update(
             dropped_at=now
@@ -231,7 +231,7 @@ def reply(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -
     with matter_transaction(number, None, by=by, now=now, key=key) as transition:
         formerly = by.groups & transition.state.owners
         if not formerly:
-            gate.need(by, "answer", transition.matter)
+            gate.require_permission(by, "answer", transition.matter)
         unit = Group.objects.get(uuid=min(formerly)) if formerly else transition.matter.holder
         if str(unit.uuid) not in by.groups:
             transition.writer.on_behalf_of = f"unit:{unit.uuid}"
@@ -271,17 +271,25 @@ def open_until(matter: Matter, viewer: Viewer, now: datetime) -> datetime | None
 
     The register is read only for a matter that has just changed.
     """
-    fresh = matter.phase == rules.Phase.ACCEPTED and way_back.until(matter.thread.changed_at, now)
-    state = rules.fold(lines_of(matter.thread)) if fresh and gate.may(viewer, "answer", matter) else None
-    return way_back.until(state.acceptance.at, now) if state and state.acceptance and _hers(state, viewer) else None
+    fresh = matter.phase == rules.Phase.ACCEPTED and way_back.find_undo_deadline(matter.thread.changed_at, now)
+    state = (
+        rules.fold(load_thread_entries(matter.thread))
+        if fresh and gate.has_permission(viewer, "answer", matter)
+        else None
+    )
+    return (
+        way_back.find_undo_deadline(state.acceptance.at, now)
+        if state and state.acceptance and _hers(state, viewer)
+        else None
+    )
 
 
 def take_back(*, number: str, by: Viewer, now: datetime) -> int:
     """Undo a matter's acceptance and return how many speakers, already notified of it, get a correction."""
     with matter_transaction(number, "answer", by=by, now=now) as transition:
         matter, state = transition.matter, transition.state
-        at = way_back.need_in_time(state.acceptance.at if state.acceptance else None, now)
-        need(_hers(state, by), _("这是单位自己签收的，要由他们自己撤回。"))
+        at = way_back.require_undo_window(state.acceptance.at if state.acceptance else None, now)
+        require(_hers(state, by), _("这是单位自己签收的，要由他们自己撤回。"))
         if state.holder not in by.groups:
             transition.writer.on_behalf_of = f"unit:{state.holder}"
         names = {"title": matter.title, "unit": matter.holder.name}
@@ -289,7 +297,9 @@ def take_back(*, number: str, by: Viewer, now: datetime) -> int:
         transition.save_and_notify()
         with translation.override("zh-hans"):
             text = _("“%(title)s”：刚才记错了，%(unit)s还没有答应。事情还在办，时限不变。") % names
-        return retracting.retract(retracting.news(number, at), text=text, now=now)
+        return retracting.retract_notifications(
+            retracting.list_notifications_created_at(number, at), text=text, now=now
+        )
 
 
 def hand_over(*, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
@@ -313,7 +323,7 @@ def answer_handover(*, number: str, agreed: bool, text: str, by: Viewer, now: da
     with matter_transaction(number, None, by=by, now=now) as transition:
         if not transition.state.handover:
             raise Refusal(_("没有人申请转派这个事项。"))
-        gate.need(by, "take", transition.matter)
+        gate.require_permission(by, "take", transition.matter)
         if transition.state.handover not in by.groups:
             if transition.state.holder in by.groups:
                 raise Refusal(_("要对方自己签收，转派的单位不能替它签收。"))

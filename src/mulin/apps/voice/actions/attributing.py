@@ -17,14 +17,14 @@ from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.notifications import actions as notifications
-from mulin.core.notifications.actions import Draft
+from mulin.core.notifications.actions import Addressee
 from mulin.core.people import queries as people
 from mulin.core.people.models import Person, Purpose
 from mulin.core.places.models import Kind
-from mulin.core.places.queries import community_of, community_path
+from mulin.core.places.queries import find_community_of_path, get_community_path
 from mulin.core.records import attachments
-from mulin.core.records.sealed import shred
-from mulin.core.records.writing import Writer, writing
+from mulin.core.records.sealed import erase_sealed_text
+from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
 
 How = Evaluation.How
@@ -50,7 +50,7 @@ def _refuse_owner(by: Viewer, held: MatterTransaction | None) -> None:
         raise Refusal(_("正在请大家评这件事：办事的单位不能改是谁说的，也不能去掉评议。"))
 
 
-def _take_out(judged: Evaluation, voice: Voice, writer: Writer) -> None:
+def _take_out(judged: Evaluation, voice: Voice, writer: RegisterWriter) -> None:
     """Delete an evaluation that was not the speaker's, with its comment and files; the speaker can be asked again.
 
     Only its recorder or the sub-district office may do so, so that nobody else can remove a negative one.
@@ -61,18 +61,18 @@ def _take_out(judged: Evaluation, voice: Voice, writer: Writer) -> None:
     comment = judged.comment
     judged.delete()
     for row in voice.thread.attachments.filter(role=EVALUATION_RECORDING, at=judged.at).select_related("thread"):
-        attachments.drop(row, by=writer.by, now=writer.now)
+        attachments.delete_attachment(row, by=writer.by, now=writer.now)
     if comment is not None and comment.shredded_at is None:
         writer.add_entry(voice.thread, "redacted", {"sealed": [str(comment.uuid)]}, on_behalf_of="")
-        shred(comment, now=writer.now)
+        erase_sealed_text(comment, now=writer.now)
 
 
 def _go_home(voice: Voice, person: Person) -> None:
     """Replace the wrong speaker's home, as a voice's place and problem location, with the right speaker's."""
     if voice.speaker is None or voice.place_id != voice.speaker.place_id:
         return
-    near = community_path(person.place_path) == community_path(voice.place_path)
-    home = person.place if near else community_of(voice.place_path) or voice.place
+    near = get_community_path(person.place_path) == get_community_path(voice.place_path)
+    home = person.place if near else find_community_of_path(voice.place_path) or voice.place
     if voice.spot_id is not None and voice.spot_id == voice.place_id:
         voice.spot = person.place if person.place.kind == Kind.DOOR else None
     voice.place, voice.place_path = home, home.path
@@ -84,11 +84,11 @@ def put_down_to(*, number: str, person: Person, by: Viewer, now: datetime, slip_
     The new speaker's card opens the voice, pending notifications are readdressed, and an evaluation that the
     wrong person was asked for is removed. `slip_astray` invalidates the receipt, which somebody else holds.
     """
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         held = speakers.hold(writer, number)
         voice = take_voice(number)
-        gate.need(by, "voice.record", voice)
-        gate.need(by, "read", person)
+        gate.require_permission(by, "voice.record", voice)
+        gate.require_permission(by, "read", person)
         refuse_gone(voice)
         _refuse_owner(by, held)
         if voice.confidential:
@@ -116,15 +116,17 @@ def put_down_to(*, number: str, person: Person, by: Viewer, now: datetime, slip_
         if judged is not None:
             _take_out(judged, voice, writer)
         speakers.mark_again([voice], writer, unjudged=[number] if judged else ())
-        notifications.readdress(Draft(number, person, voice.place_path, phone=bool(voice.speaker_phone)), now=now)
+        notifications.readdress_pending_notifications(
+            Addressee(number, person, voice.place_path, phone=bool(voice.speaker_phone)), now=now
+        )
     return voice
 
 
 def _may_show(voice: Voice, number: str, now: datetime) -> bool:
     """Return whether the speaker's words may stay public; under 14 that needs a guardian's consent."""
     person = voice.speaker
-    child = person is not None and people.is_child(person, now=now)
-    return not child or (person is not None and people.allows(person, Purpose.WORDS, now=now, subject=number))
+    child = person is not None and people.needs_guardian_consent(person, now=now)
+    return not child or (person is not None and people.has_consented(person, Purpose.WORDS, now=now, subject=number))
 
 
 def judged_by_another(*, number: str, by: Viewer, now: datetime) -> Voice:
@@ -133,10 +135,10 @@ def judged_by_another(*, number: str, by: Viewer, now: datetime) -> Voice:
     The speaker is asked again. Refused if there is no evaluation, the matter is settled, the evaluation came
     with the speaker's receipt, or another worker recorded it.
     """
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         held = speakers.hold(writer, number)
         voice = take_voice(number)
-        gate.need(by, "voice.judge", voice)
+        gate.require_permission(by, "voice.judge", voice)
         _refuse_owner(by, held)
         judged = _judged(held, voice, TAKEN_DOWN)
         if judged is None:

@@ -18,7 +18,7 @@ from mulin.apps.voice.models import Category, Decision, Learnt, Matter
 from mulin.apps.voice.queries import categories
 from mulin.core import shared_cache
 from mulin.core.gate import Viewer
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 CODE = re.compile(r"[a-z][a-z0-9-]{1,39}")
@@ -65,7 +65,7 @@ def set_category(
         raise Refusal(_("代号用两个以上的小写字母，可以带数字和短横。"))
     if not name:
         raise Refusal(_("请写类别的名称。"))
-    today = local_day(now)
+    today = to_local_date(now)
     if ends_on is not None and ends_on < today:
         raise Refusal(_("停用的日子不能在今天以前。"))
     if any(row.name == name and row.code != code for row in categories.on(today)):

@@ -17,14 +17,14 @@ from mulin.apps.voice.rules.clock import Allowance
 from mulin.apps.voice.rules.matter import LIVE, UNANSWERED, Phase
 from mulin.apps.voice.rules.pausing import PAUSES
 from mulin.apps.voice.rules.promising import NEAREST
-from mulin.core.events import MatterLate, publish
+from mulin.core.events import MatterLate, publish_event
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.queries import committee_of, office_of_street
-from mulin.core.language import short_day
-from mulin.core.records.calendar import fresh
-from mulin.core.records.days import end_of, local_day
-from mulin.core.records.workdays import Calendar
-from mulin.core.records.writing import writing
+from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
+from mulin.core.language import format_short_date
+from mulin.core.records.calendar import load_working_calendar
+from mulin.core.records.days import end_of_day, to_local_date
+from mulin.core.records.workdays import WorkingCalendar
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
 FARTHEST = timedelta(days=3 * 366)
@@ -32,16 +32,16 @@ FARTHEST = timedelta(days=3 * 366)
 
 def due_day(day: date, now: datetime) -> str:
     """Return a due date in ISO form for an entry; refuse one in the past or more than three years ahead."""
-    today = local_day(now)
+    today = to_local_date(now)
     if day < today:
         raise Refusal(
             _("%(day)s已经过去了，请写今天（%(today)s）或以后的日子。")
-            % {"day": short_day(day, today), "today": short_day(today, today)}
+            % {"day": format_short_date(day, today), "today": format_short_date(today, today)}
         )
     if day > today + FARTHEST:
         raise Refusal(
             _("%(day)s太远了，是不是年份打错了？最远可以写到%(last)s。")
-            % {"day": short_day(day, today), "last": short_day(today + FARTHEST, today)}
+            % {"day": format_short_date(day, today), "last": format_short_date(today + FARTHEST, today)}
         )
     return day.isoformat()
 
@@ -60,8 +60,8 @@ def version_of(transition: MatterTransaction) -> ResponseClass:
     return ResponseClass.objects.get(code=transition.state.klass, starts_on=transition.state.klass_from)
 
 
-def _working(row: ResponseClass) -> Calendar | None:
-    return fresh() if row.working_days else None
+def _working(row: ResponseClass) -> WorkingCalendar | None:
+    return load_working_calendar() if row.working_days else None
 
 
 def deadline(row: ResponseClass, start: datetime) -> datetime:
@@ -94,7 +94,7 @@ def pause(*, number: str, reason: str, until: date, text: str, by: Viewer, now: 
             if transition.state.open_promises:
                 fact["days"] = {
                     promise.id: clock.last_day(
-                        clock.paused(end_of(promise.due), at=now, until=until, working=working)
+                        clock.paused(end_of_day(promise.due), at=now, until=until, working=working)
                     ).isoformat()
                     for promise in transition.state.open_promises
                 }
@@ -113,7 +113,7 @@ def resume(*, number: str, by: Viewer, now: datetime) -> Matter:
 def _resume(transition: MatterTransaction, now: datetime) -> None:
     state = transition.state
     fact: dict[str, Any] = {"due": ""}
-    if state.paused_at is not None and state.paused_until is not None and now < end_of(state.paused_until):
+    if state.paused_at is not None and state.paused_until is not None and now < end_of_day(state.paused_until):
         working = _working(version_of(transition))
         back = partial(clock.resumed, paused_at=state.paused_at, at=now, working=working)
         if state.unpaused_due is not None:
@@ -122,7 +122,7 @@ def _resume(transition: MatterTransaction, now: datetime) -> None:
             fact["due"], fact["days"] = (
                 "",
                 {
-                    promise.id: clock.last_day(back(end_of(promise.unpaused))).isoformat()
+                    promise.id: clock.last_day(back(end_of_day(promise.unpaused))).isoformat()
                     for promise in state.open_promises
                     if promise.unpaused
                 },
@@ -139,11 +139,11 @@ def _running_late(now: datetime) -> QuerySet[Matter, tuple[str, str, date, datet
 def end_pauses(*, now: datetime) -> int:
     """Resume every matter whose pause is over and return how many. Runs every minute; safe to repeat."""
     ended = 0
-    over = Matter.objects.filter(paused_until__lt=local_day(now), phase__in=[*LIVE])
+    over = Matter.objects.filter(paused_until__lt=to_local_date(now), phase__in=[*LIVE])
     for number in over.order_by("pk").values_list("thread__number", flat=True):
-        with writing(by=SYSTEM, now=now) as writer:
+        with write_to_register(by=SYSTEM, now=now) as writer:
             transition = lock_matter(writer, number)
-            if transition.state.paused_until is not None and end_of(transition.state.paused_until) <= now:
+            if transition.state.paused_until is not None and end_of_day(transition.state.paused_until) <= now:
                 _resume(transition, now)
                 transition.save_and_notify()
                 ended += 1
@@ -162,7 +162,7 @@ def tell_late(*, now: datetime) -> int:
     steps = 0
     for number, code, version, due, told in late:
         if clock.wanted(due, told, _hours(versions[code, version]), now=now):
-            with writing(by=SYSTEM, now=now) as writer:
+            with write_to_register(by=SYSTEM, now=now) as writer:
                 steps += _tell(lock_matter(writer, number), now)
     return steps
 
@@ -181,8 +181,8 @@ def _missed(now: datetime, today: date) -> QuerySet[Matter, str]:
 
 def _find_missed(now: datetime) -> None:
     """Make the missed commitment the deadline of each matter that has one."""
-    for number in _missed(now, local_day(now)):
-        with writing(by=SYSTEM, now=now) as writer:
+    for number in _missed(now, to_local_date(now)):
+        with write_to_register(by=SYSTEM, now=now) as writer:
             transition = lock_matter(writer, number)
             transition.apply_entry("missed", {**NEAREST}, on_behalf_of="")
             transition.save_and_notify()
@@ -198,10 +198,10 @@ def _tell(transition: MatterTransaction, now: datetime) -> int:
     if state.phase not in LIVE or not clock.wanted(state.due, state.told, _hours(version_of(transition)), now=now):
         return 0
     step = state.told + 1
-    to = committee_of(matter.place_path) if step == clock.COMMUNITY else office_of_street()
+    to = get_community_committee(matter.place_path) if step == clock.COMMUNITY else get_subdistrict_office()
     name = to.name + (clock.LEADERS_OF if step == clock.LEADERS else "")
     fact = {"step": step, "to": str(to.uuid), "to_name": name, "due": state.due.isoformat() if state.due else ""}
     transition.apply_entry("late_told", fact, on_behalf_of="")
     transition.save_and_notify()
-    publish(MatterLate(matter.thread.number, step, str(to.uuid), now))
+    publish_event(MatterLate(matter.thread.number, step, str(to.uuid), now))
     return 1

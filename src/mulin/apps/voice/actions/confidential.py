@@ -8,7 +8,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.rules.tickets import leave_out_caller
-from mulin.core.places.queries import community_of
+from mulin.core.places.queries import find_community_of_path
 from mulin.core.refusals import Refusal
 
 
@@ -18,7 +18,7 @@ def conceal_caller(voice: Voice) -> None:
         voice.speaker_name, voice.speaker_phone = voice.speaker.name, voice.telephone
     if voice.speaker is not None and voice.spot_id in {voice.place_id, voice.speaker.place_id}:
         voice.spot = None
-    voice.place = community_of(voice.place_path) or voice.place
+    voice.place = find_community_of_path(voice.place_path) or voice.place
     voice.place_path, voice.address = voice.place.path, ""
     voice.speaker = voice.spoken_by = None
     voice.confidential, voice.for_unit, voice.words_public = True, False, False

@@ -12,15 +12,15 @@ from mulin.core.events import ConsentWithdrawn
 from mulin.core.gate import Viewer
 from mulin.core.people import queries as people
 from mulin.core.people.models import Person, Purpose
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
 
 def check_child(person: Person | None, now: datetime, number: str = "") -> None:
     """Refuse to publish the words of a child under 14 unless a guardian's consent is already on record."""
-    if person is None or not people.is_child(person, now=now):
+    if person is None or not people.needs_guardian_consent(person, now=now):
         return
-    if not people.allows(person, Purpose.WORDS, now=now, subject=number):
+    if not people.has_consented(person, Purpose.WORDS, now=now, subject=number):
         raise Refusal(_("未满十四周岁，公开原话要由监护人同意：请先登记监护人的委托和同意。"))
 
 
@@ -31,7 +31,7 @@ def on_consent_withdrawn(said: ConsentWithdrawn) -> None:
     rows = Voice.objects.filter(speaker__uuid=said.person, words_public=True).select_related("thread")
     if said.subject:
         rows = rows.filter(thread__number=said.subject)
-    with writing(by=Viewer(ref=said.by), now=said.at, on_behalf_of=said.person) as writer:
+    with write_to_register(by=Viewer(ref=said.by), now=said.at, on_behalf_of=said.person) as writer:
         for voice in rows.order_by("pk"):
             voice.words_public = False
             voice.save(update_fields=["words_public"])
@@ -40,7 +40,7 @@ def on_consent_withdrawn(said: ConsentWithdrawn) -> None:
 
 def consent(*, number: str, public: bool, by: Viewer, now: datetime) -> Voice:
     """Give or withdraw consent to showing a voice's words on the public page."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         voice = take_voice(number)
         need_own(by, voice)
         if public and voice.confidential:

@@ -9,8 +9,8 @@ from mulin.apps.voice.models import Voice
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.records.models import Entry
-from mulin.core.records.sealed import seal
-from mulin.core.records.writing import writing
+from mulin.core.records.sealed import store_sealed_text
+from mulin.core.records.writing import write_to_register
 
 ELSEWHERE = "elsewhere"  # marks the entry that closed such a voice
 
@@ -18,12 +18,12 @@ ELSEWHERE = "elsewhere"  # marks the entry that closed such a voice
 def close_imported(*, voice: Voice, state: str, reply: str, by: Viewer, now: datetime) -> None:
     """Mark a newly imported voice as answered or withdrawn; the speaker already knows and is not notified."""
     if by.ref != SYSTEM.ref:
-        gate.need(by, "matter.open", voice)
-    with writing(by=by, now=now) as writer:
+        gate.require_permission(by, "matter.open", voice)
+    with write_to_register(by=by, now=now) as writer:
         voice.state, voice.due_at, voice.replied_at = state, None, now if voice.ticket else None
         voice.save(update_fields=["state", "due_at", "replied_at"])
         if state == Voice.State.ANSWERED:
-            writer.add_entry(voice.thread, "answered", {"text": seal(reply)[1], ELSEWHERE: True})
+            writer.add_entry(voice.thread, "answered", {"text": store_sealed_text(reply)[1], ELSEWHERE: True})
         else:
             writer.add_entry(voice.thread, "withdrawn", {ELSEWHERE: True})
         writer.update_thread(voice.thread, state=state, due=None)

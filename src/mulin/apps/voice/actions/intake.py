@@ -22,19 +22,19 @@ from mulin.apps.voice.rules.attachment_roles import ADDITION_RECORDING, REPORT_R
 from mulin.apps.voice.rules.tickets import leave_out_caller
 from mulin.apps.voice.rules.words import ALOUD, fitting, name_report_aloud, tidy
 from mulin.core import gate
-from mulin.core.events import VoiceHeard, publish
+from mulin.core.events import VoiceHeard, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.people import phone
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.places.queries import community_of, community_path
+from mulin.core.places.queries import find_community_of_path, get_community_path
 from mulin.core.records import idempotency
 from mulin.core.records import search as search_index
-from mulin.core.records.days import local_day
-from mulin.core.records.sealed import seal, shred
-from mulin.core.records.sound import Sound
-from mulin.core.records.writing import Writer, writing
+from mulin.core.records.days import to_local_date
+from mulin.core.records.sealed import erase_sealed_text, store_sealed_text
+from mulin.core.records.sound import ValidatedRecording
+from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
 
 HEARING = timedelta(hours=24)  # a worker turns to a new voice within a day; local default
@@ -63,9 +63,9 @@ class Speaker:
         A phone number in the name field is moved, since an API client or a file cannot be asked again.
         """
         if self.person:
-            registered = phone.digits(self.phone) == phone.digits(self.person.phone)
+            registered = phone.extract_phone_digits(self.phone) == phone.extract_phone_digits(self.person.phone)
             return "", "" if registered else tidy(self.phone)[:40]
-        misplaced = phone.is_one(self.name) and not self.phone
+        misplaced = phone.looks_like_phone_number(self.name) and not self.phone
         name, telephone = ("", self.name) if misplaced else (self.name, self.phone)
         return tidy(name)[:120], tidy(telephone)[:40]
 
@@ -116,7 +116,7 @@ def record(
     stack: uuid.UUID | None = None,
     where: Where | str = NOWHERE,
     photos: Sequence[Photo] = (),
-    recording: bytes | Sound | None = None,
+    recording: bytes | ValidatedRecording | None = None,
     name_file: Callable[[str], str] | None = None,
     ticket: str = "",
     ticket_due_at: datetime | None = None,
@@ -148,14 +148,14 @@ def record(
         hers = speaker.person
         speaker = Speaker(name=hers.name, phone=speaker.phone or hers.phone) if hers else replace(speaker, home="")
         text = leave_out_caller(text, *speaker.called())
-        place, words_public, spot["for_unit"] = community_of(place.path) or place, False, False
+        place, words_public, spot["for_unit"] = find_community_of_path(place.path) or place, False, False
     name, telephone = speaker.called()
     if words_public:
         check_child(speaker.person, now)
     person_ref = str(speaker.person.uuid) if speaker.person else ""
     helped = bool(by.grants) and by.person != person_ref
-    with writing(by=by, now=now, on_behalf_of=person_ref if helped else "") as writer:
-        earlier = idempotency.claim(key, now=now)
+    with write_to_register(by=by, now=now, on_behalf_of=person_ref if helped else "") as writer:
+        earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
             voice = Voice.objects.select_related("thread", "place", "words").get(thread__number=earlier)
             # The secret is derived from the form token, so a repeated submission gets the same receipt.
@@ -165,10 +165,10 @@ def record(
             place_code=_place_code(place.path),
             place_path=place.path,
             state=Voice.State.WAITING,
-            year=local_day(now).year,
+            year=to_local_date(now).year,
             due=due,
         )
-        sealed, words_ref = seal(text or (name_file or name_report_aloud)(thread.number))
+        sealed, words_ref = store_sealed_text(text or (name_file or name_report_aloud)(thread.number))
         voice = Voice.objects.create(
             thread=thread,
             words=sealed,
@@ -203,7 +203,7 @@ def record(
                 "words": words_ref,
                 "channel": channel,
                 "kind": kind,
-                "place": community_path(place.path),
+                "place": get_community_path(place.path),
                 "heard_at": heard.isoformat(),
                 "unit": str(speaker.group.uuid) if speaker.group else "",
                 "words_public": words_public,
@@ -213,10 +213,10 @@ def record(
             },
         )
         found_by = search.said(sealed.text, spot["where"])
-        search_index.index(search.VOICE, voice.pk, found_by, marks=search.marks_of(place.path))
+        search_index.index_search_text(search.VOICE, voice.pk, found_by, marks=search.marks_of(place.path))
         slip = slips.issue(writer, voice, key=key) if with_slip else Slip(voice, "")
-        idempotency.settle(key, thread.number)
-        publish(VoiceHeard(thread.number, place.path, channel, now))
+        idempotency.store_form_token_result(key, thread.number)
+        publish_event(VoiceHeard(thread.number, place.path, channel, now))
         recordings.keep_recording(thread, aloud, role=REPORT_RECORDING, now=now)
     return slip
 
@@ -228,7 +228,7 @@ def correct(
     by: Viewer,
     now: datetime,
     photos: Sequence[Photo] = (),
-    recording: bytes | Sound | None = None,
+    recording: bytes | ValidatedRecording | None = None,
     for_unit: bool = False,
     key: str = "",
 ) -> Correction | None:
@@ -245,32 +245,32 @@ def correct(
     """
     aloud = recordings.check_recording(recording)
     text = (fitting(words) or ALOUD) if aloud else clean_words(words)
-    with writing(by=by, now=now) as writer:
-        if idempotency.claim(key, now=now) is not None:
+    with write_to_register(by=by, now=now) as writer:
+        if idempotency.claim_form_token(key, now=now) is not None:
             return None
         voice = take_voice(number)
         need_own(by, voice)
         refuse_gone(voice)
-        sealed, words_ref = seal(text)
+        sealed, words_ref = store_sealed_text(text)
         fact: dict[str, object] = {"words": words_ref, **keep_hers(voice.thread, photos, role="added", now=now)}
         fact |= recordings.name_recording(aloud)
         writer.add_entry(voice.thread, "corrected", fact, on_behalf_of=for_whom(by, voice))
-        idempotency.settle(key, number)
+        idempotency.store_form_token_result(key, number)
         added = Correction.objects.create(voice=voice, words=sealed, at=now, by=by.ref, for_unit=for_unit)
-        search_index.refresh(search.VOICE, [voice.pk])
+        search_index.refresh_search_index(search.VOICE, [voice.pk])
         recordings.keep_recording(voice.thread, aloud, role=ADDITION_RECORDING, now=now)
         return added
 
 
 def confirm(*, number: str, by: Viewer, now: datetime) -> Voice:
     """Confirm that the words somebody else recorded are the speaker's; confirming again changes nothing."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         voice = take_voice(number)
         need_own(by, voice)
         if not voice.by_another_hand:
             raise Refusal(_("这是本人自己写的，不用确认。"))
         refuse_gone(voice)
-        if by.ref and by.ref == voice.recorded_by and not gate.may(by, "own", voice):
+        if by.ref and by.ref == voice.recorded_by and not gate.has_permission(by, "own", voice):
             raise Refusal(_("当初记录的人不能替人确认，请换一位同事。"))
         if voice.confirmed_at is None:
             voice.confirmed_at = now
@@ -279,7 +279,7 @@ def confirm(*, number: str, by: Viewer, now: datetime) -> Voice:
     return voice
 
 
-def end(writer: Writer, voice: Voice, state: str, verb: str, payload: dict[str, object]) -> Voice:
+def end(writer: RegisterWriter, voice: Voice, state: str, verb: str, payload: dict[str, object]) -> Voice:
     """Move an already locked waiting voice to its final state and write the entry."""
     if voice.state != Voice.State.WAITING:
         raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state})
@@ -295,10 +295,10 @@ def answer(*, number: str, text: str, by: Viewer, now: datetime) -> Voice:
     """Answer a voice on the spot, without a matter; the speaker reads the answer with the receipt."""
     if not text.strip():
         raise Refusal(_("请写下怎么答复的，反映人凭回执能看到。"))
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         voice = take_voice(number)
-        gate.need(by, "matter.open", voice)
-        sealed, text_ref = seal(text.strip())
+        gate.require_permission(by, "matter.open", voice)
+        sealed, text_ref = store_sealed_text(text.strip())
         del sealed
         return end(writer, voice, Voice.State.ANSWERED, "answered", {"text": text_ref})
 
@@ -307,15 +307,15 @@ def refer(*, number: str, where: str, by: Viewer, now: datetime) -> Voice:
     """Refer a voice to a body outside the sub-district (a court, another city) and record where."""
     if not where.strip():
         raise Refusal(_("请写明转到哪里、找谁、电话多少。"))
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         voice = take_voice(number)
-        gate.need(by, "matter.open", voice)
+        gate.require_permission(by, "matter.open", voice)
         return end(writer, voice, Voice.State.REFERRED, "referred", {"where": where.strip()})
 
 
 def withdraw(*, number: str, by: Viewer, now: datetime, forget: bool = False) -> Voice:
     """Withdraw one's own voice; a matter with other voices continues. `forget` also erases the words."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         held = speakers.hold(writer, number)
         voice = take_voice(number)
         need_own(by, voice)
@@ -334,7 +334,7 @@ def withdraw(*, number: str, by: Viewer, now: datetime, forget: bool = False) ->
             sealed += sealed_in(writer.list_thread_entries(voice.thread))
             writer.add_entry(voice.thread, "redacted", {"sealed": [str(row.uuid) for row in sealed]})
             for row in sealed:
-                shred(row, now=now)
+                erase_sealed_text(row, now=now)
             WeChatLink.erase_for_voice(voice)
             Posted.erase_for_voice(voice)
             drop_hers(voice, by=by, now=now)

@@ -28,13 +28,13 @@ from mulin.apps.voice.rules.clock import Allowance
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, UNANSWERED, Phase
 from mulin.apps.voice.rules.tickets import DUE_SET
 from mulin.core import gate
-from mulin.core.events import MatterOpened, publish
+from mulin.core.events import MatterOpened, publish_event
 from mulin.core.gate import Viewer
-from mulin.core.groups.queries import committee_of
-from mulin.core.language import short_day
-from mulin.core.places.queries import community_path
+from mulin.core.groups.queries import get_community_committee
+from mulin.core.language import format_short_date
+from mulin.core.places.queries import get_community_path
 from mulin.core.records.models import Thread
-from mulin.core.records.writing import Line, Writer, writing
+from mulin.core.records.writing import EntryData, RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
 
 HERSELF = "本人说是同一件事"
@@ -78,7 +78,12 @@ def _same(transition: MatterTransaction, voices: Sequence[Voice]) -> dict[str, s
 
 
 def tie(
-    writer: Writer, transition: MatterTransaction, voices: Sequence[Voice], reason: str, *, herself: bool = False
+    writer: RegisterWriter,
+    transition: MatterTransaction,
+    voices: Sequence[Voice],
+    reason: str,
+    *,
+    herself: bool = False,
 ) -> Matter:
     """Link already locked waiting voices to a matter and save the matter's new state.
 
@@ -103,12 +108,12 @@ def link(*, voice: str, matter: str, by: Viewer, now: datetime, reason: str = ""
     With `same`, the community's waiting voices with identical text are linked too. A voice changes the
     matter's clock and who evaluates it, so another community's matter needs the permission there as well.
     """
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         transition = lock_matter(writer, matter)
         row = take_voice(voice)
-        gate.need(by, "matter.open", row)
-        elsewhere = community_path(row.place_path) != community_path(transition.matter.place_path)
-        if elsewhere and not gate.may(by, "matter.open", transition.matter):
+        gate.require_permission(by, "matter.open", row)
+        elsewhere = get_community_path(row.place_path) != get_community_path(transition.matter.place_path)
+        if elsewhere and not gate.has_permission(by, "matter.open", transition.matter):
             raise Refusal(_("那件事是别的社区的。请把这条转给那个社区，或者请街道办来归。"))
         _waiting(row)
         return tie(writer, transition, [row, *others(row, by=by, same=same)], reason)
@@ -122,7 +127,7 @@ def others(voice: Voice, *, by: Viewer, together: Sequence[str] = (), same: bool
     rows = {}
     for number in sorted({*together} - {voice.thread.number}):
         row = take_voice(number)
-        gate.need(by, "matter.open", row)
+        gate.require_permission(by, "matter.open", row)
         _waiting(row)
         rows[row.pk] = row
     if same:
@@ -138,10 +143,10 @@ def link_own(*, voice: str, matter: str, by: Viewer, now: datetime) -> Matter:
     Allowed only while the matter is in progress: whoever joins will evaluate it, and nobody may join just to
     evaluate.
     """
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         transition = lock_matter(writer, matter)
         row = take_voice(voice)
-        gate.need(by, "own", row)
+        gate.require_permission(by, "own", row)
         _waiting(row)
         _open_to(transition, row)
         return tie(writer, transition, [row], HERSELF, herself=True)
@@ -151,7 +156,7 @@ def _open_to(transition: MatterTransaction, voice: Voice) -> None:
     """Refuse a resident's own link to a matter that is finished or belongs to another community."""
     if transition.state.phase not in LIVE:
         raise Refusal(_("这件事已经办完或者了结了，不能再归进去。您的话会单独处理。"))
-    if not transition.matter.place_path.startswith(community_path(voice.place_path)):
+    if not transition.matter.place_path.startswith(get_community_path(voice.place_path)):
         raise Refusal(_("这件事是别的社区的，不能归进去。您的话会单独处理。"))
 
 
@@ -160,7 +165,7 @@ def say_too(*, about: str, record: Callable[[], Slip], by: Viewer, now: datetime
 
     A voice that cannot be linked (see `link_own`) waits for a worker on its own.
     """
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         transition = lock_matter(writer, about)
         slip = record()
         if slip.voice.state == Voice.State.WAITING:
@@ -192,10 +197,10 @@ def unlink(*, voice: str, matter: str, by: Viewer, now: datetime, reason: str) -
         raise Refusal(_("请写明为什么要移出。"))
     if voice == matter:
         raise Refusal(_("这个事项就是从这条诉求立起来的，不能移出；可以合并到另一个事项。"))
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         transition = lock_matter(writer, matter)
         row = take_voice(voice)
-        gate.need(by, "matter.open", row)
+        gate.require_permission(by, "matter.open", row)
         if Matter.objects.filter(thread__number=voice).exists():
             raise Refusal(_("有一个事项就是从这条诉求立起来、后来并进来的：请用“取消合并”把它整件分出去。"))
         transition.apply_entry("unlinked", leaving(transition, row, reason.strip()))
@@ -243,13 +248,13 @@ def _keep_its_day(away: MatterTransaction, home: MatterTransaction, now: datetim
         raise _put_off(due, into)
 
 
-def _resolved(line: Line) -> bool:
+def _resolved(line: EntryData) -> bool:
     return line.verb == "promised" and "resolution" in line.payload
 
 
 def _put_off(due: datetime, into: str) -> Refusal:
     said = _("这件事%(day)s到期，比 %(into)s 早，并过去就拖后了。请反过来：把 %(into)s 并进这一件。")
-    return Refusal(said % {"day": short_day(clock.last_day(due)), "into": into})
+    return Refusal(said % {"day": format_short_date(clock.last_day(due)), "into": into})
 
 
 def merge(*, number: str, into: str, by: Viewer, now: datetime, reason: str) -> Matter:
@@ -261,12 +266,12 @@ def merge(*, number: str, into: str, by: Viewer, now: datetime, reason: str) -> 
         raise Refusal(_("不能并入自己。"))
     if not reason.strip():
         raise Refusal(_("请写明为什么合并。"))
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         # Lock in the order of the numbers, so that two opposite merges cannot deadlock.
         first, second = (lock_matter(writer, name) for name in sorted((number, into)))
         away, home = (first, second) if first.matter.thread.number == number else (second, first)
-        gate.need(by, "matter.open", away.matter)
-        gate.need(by, "matter.open", home.matter)
+        gate.require_permission(by, "matter.open", away.matter)
+        gate.require_permission(by, "matter.open", home.matter)
         _keep_its_day(away, home, now)
         due = away.state.due if away.state.phase in UNANSWERED else None
         away.apply_entry("merged", {"into": into, "reason": reason.strip()})
@@ -357,7 +362,7 @@ def split(
         new = first.thread.number
         old.writer.add_entry(old.matter.thread, "split", {"into": new, "count": len(rows), "reason": reason})
         part(old.matter, rows, now=now)
-        holder = old.matter.holder if level else committee_of(first.place_path)
+        holder = old.matter.holder if level else get_community_committee(first.place_path)
         more: dict[str, Any] = {"follow": follow} if follow else {}
         more["limits"] = {name: end for name, end in old.state.limits.items() if name in voices}
         transition = begin(old.writer, rows, text, holder=holder, level=level, out_of=number, reason=reason, **more)
@@ -368,5 +373,5 @@ def split(
         if old.state.phase in JUDGING:
             count_again(old)
         old.save_and_notify()
-        publish(MatterOpened(new, text.title, transition.matter.place_path, now))
+        publish_event(MatterOpened(new, text.title, transition.matter.place_path, now))
         return transition.save_and_notify()

@@ -25,18 +25,18 @@ from mulin.apps.voice.rules.matter import JUDGING, MEETING_LEVEL, Outcome, Phase
 from mulin.apps.voice.rules.rounds import PAPER_DAYS, SAY_AGAIN_DAYS, Verdict, verdict
 from mulin.apps.voice.rules.words import ALOUD, fitting
 from mulin.core import gate, language
-from mulin.core.events import MatterClosed, MatterReopened, MeetingWanted, publish
+from mulin.core.events import MatterClosed, MatterReopened, MeetingWanted, publish_event
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.queries import committee_of, office_of_street
+from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
 from mulin.core.notifications.actions import withdraw_news
 from mulin.core.records import idempotency
 from mulin.core.records import search as search_index
-from mulin.core.records.days import local_day
-from mulin.core.records.sealed import seal
-from mulin.core.records.sound import Sound
+from mulin.core.records.days import to_local_date
+from mulin.core.records.sealed import store_sealed_text
+from mulin.core.records.sound import ValidatedRecording
 from mulin.core.records.transaction import action_transaction
-from mulin.core.records.writing import writing
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import Refusal, require
 
 
 def refuse_writer(ref: str, transition: MatterTransaction) -> None:
@@ -53,13 +53,13 @@ def _may_judge(by: Viewer, voice: Voice, transition: MatterTransaction, how: str
     refuse_writer(by.ref, transition)
     if on_units_side(by, transition.matter, transition.state):
         raise Refusal(_("办这件事的单位不能评，也不能替人记评议。"))
-    own = gate.may(by, "own", voice)
+    own = gate.has_permission(by, "own", voice)
     if how in {Evaluation.How.SLIP, Evaluation.How.CARD}:
         if not own:
             raise Http404
         if how == Evaluation.How.SLIP and known_better(voice, transition.matter):
             raise Refusal(_("这位反映人还用邻里卡或在窗口说过这件事。请用邻里卡登录，或者凭那一张回执来评。"))
-    elif not gate.may(by, "voice.judge", voice):
+    elif not gate.has_permission(by, "voice.judge", voice):
         raise Http404
     speaker = str(voice.speaker.uuid) if voice.speaker else ""
     if by.ref and by.ref == voice.recorded_by and by.person != speaker:
@@ -78,9 +78,11 @@ def _check_late_paper(transition: MatterTransaction, filled_on: date | None) -> 
     if ends is None or writer.now < ends:
         return {}
     last = clock.last_day(ends)
-    said = {"day": language.short_day(last), "n": PAPER_DAYS}
-    in_time = (filled_on or last) <= last and (local_day(writer.now) - last).days <= PAPER_DAYS
-    need(in_time, _("评议到%(day)s为止，那以前填好的表在 %(n)s 天内可以补录。没有解决的，请登记“又出问题了”。") % said)
+    said = {"day": language.format_short_date(last), "n": PAPER_DAYS}
+    in_time = (filled_on or last) <= last and (to_local_date(writer.now) - last).days <= PAPER_DAYS
+    require(
+        in_time, _("评议到%(day)s为止，那以前填好的表在 %(n)s 天内可以补录。没有解决的，请登记“又出问题了”。") % said
+    )
     return {"filled_on": (filled_on or last).isoformat()}
 
 
@@ -95,7 +97,7 @@ def judge(
     now: datetime,
     comment: str = "",
     photos: Sequence[Photo] = (),
-    recording: bytes | Sound | None = None,
+    recording: bytes | ValidatedRecording | None = None,
     for_unit: bool = False,
     filled_on: date | None = None,
     key: str = "",
@@ -114,13 +116,13 @@ def judge(
         row, number = take_voice(voice), transition.thread.number
         if transition.is_replay:
             # Not `_may_judge`: the first submission may have changed what that looks at.
-            if not (gate.may(by, "own", row) or gate.may(by, "voice.judge", row)):
+            if not (gate.has_permission(by, "own", row) or gate.has_permission(by, "voice.judge", row)):
                 raise Http404
             return transition.matter
         refuse_gone(row)
         _may_judge(by, row, transition, how)
         late = _check_late_paper(transition, filled_on) if how == Evaluation.How.PAPER else {}
-        sealed, comment_ref = seal(added) if added else (None, None)
+        sealed, comment_ref = store_sealed_text(added) if added else (None, None)
         seen = how not in {Evaluation.How.SLIP, Evaluation.How.CARD}  # somebody has spoken with her
         marking.mark(transition, judge=[voice] if seen else ())
         helped = seen and row.speaker is not None
@@ -191,7 +193,7 @@ def _conclude(transition: MatterTransaction, *, window_over: bool) -> None:
     outcome = Outcome.EXPLAINED if explained else Outcome.SOLVED if said is Verdict.SOLVED else Outcome.UNJUDGED
     share = [sum(judged.values()), len(judged), len(state.speakers)]
     transition.apply_entry("settled", {"outcome": str(outcome), "share": share}, on_behalf_of="")
-    publish(MatterClosed(number, str(outcome), now))
+    publish_event(MatterClosed(number, str(outcome), now))
 
 
 def count_again(transition: MatterTransaction) -> None:
@@ -218,7 +220,7 @@ def _reopen(transition: MatterTransaction) -> None:
     now, matter = transition.writer.now, transition.matter
     number = matter.thread.number
     level = min(max(transition.state.level, matter.holder.level) + 1, MEETING_LEVEL)
-    holder = committee_of(matter.place_path) if level == 1 else office_of_street()
+    holder = get_community_committee(matter.place_path) if level == 1 else get_subdistrict_office()
     due = deadline(version_of(transition), now)
     judged = transition.state.counted
     transition.apply_entry(
@@ -236,9 +238,9 @@ def _reopen(transition: MatterTransaction) -> None:
         },
         on_behalf_of="",
     )
-    publish(MatterReopened(number, level, now))
+    publish_event(MatterReopened(number, level, now))
     if level == MEETING_LEVEL:
-        publish(MeetingWanted(number, matter.title, matter.place_path, now))
+        publish_event(MeetingWanted(number, matter.title, matter.place_path, now))
 
 
 def say_again(
@@ -248,7 +250,7 @@ def say_again(
     by: Viewer,
     now: datetime,
     photos: Sequence[Photo] = (),
-    recording: bytes | Sound | None = None,
+    recording: bytes | ValidatedRecording | None = None,
     for_unit: bool = False,
     key: str = "",
 ) -> Matter:
@@ -262,7 +264,7 @@ def say_again(
         raise Refusal(_("请说一句现在是什么样。"))
     with _voice_matter_transaction(voice, by=by, now=now, key=key) as transition:
         row, number = take_voice(voice), transition.thread.number
-        if not (gate.may(by, "own", row) or gate.may(by, "voice.record", row)):
+        if not (gate.has_permission(by, "own", row) or gate.has_permission(by, "voice.record", row)):
             raise Http404
         if transition.is_replay:
             return transition.matter
@@ -274,11 +276,11 @@ def say_again(
             raise Refusal(_("这件事还在办，或者正在请大家评。"))
         if now - closed > timedelta(days=SAY_AGAIN_DAYS):
             raise Refusal(_("这件事了结已经超过 %(days)s 天，请当作新的事再说一次。") % {"days": SAY_AGAIN_DAYS})
-        sealed, text_ref = seal(said)
+        sealed, text_ref = store_sealed_text(said)
         sent = {**keep_hers(row.thread, photos, role="added", now=now), **recordings.name_recording(aloud)}
         facts = {"voice": voice, "text": text_ref, **sent}
         Correction.objects.create(voice=row, words=sealed, at=now, by=by.ref, again=True, for_unit=for_unit)
-        search_index.refresh(search.VOICE, [row.pk])
+        search_index.refresh_search_index(search.VOICE, [row.pk])
         transition.writer.add_entry(transition.matter.thread, "said_again", facts, on_behalf_of=for_whom(by, row))
         _reopen(transition)
         transition.store_result(number)
@@ -292,7 +294,7 @@ def close_windows(*, now: datetime) -> int:
     closed = 0
     over = Matter.objects.filter(phase__in=[Phase.DONE, Phase.EXPLAINED], window_ends__lte=now)
     for number in over.order_by("pk").values_list("thread__number", flat=True):
-        with writing(by=SYSTEM, now=now) as writer:
+        with write_to_register(by=SYSTEM, now=now) as writer:
             transition = lock_matter(writer, number)
             ended = transition.state.window_ends
             # Checked again under the lock: an evaluation may have decided the matter since the query.
@@ -311,20 +313,20 @@ def note_try(
     No entry is written: the register does not say who was called when. A speaker who declines is not called
     again, but can still evaluate with the receipt.
     """
-    gate.need(by, "voice.judge", voice)
+    gate.require_permission(by, "voice.judge", voice)
     with transaction.atomic():
-        if idempotency.claim(key, now=now) is not None:
+        if idempotency.claim_form_token(key, now=now) is not None:
             return
         links = VoiceLink.objects.select_for_update(of=("self",)).select_related("matter")
         link = links.filter(voice=voice, undone_at=None, matter__phase__in=[*JUDGING]).first()
         if link is None:
             raise Refusal(_("这件事现在不等人评，不用再打。"))
         if again_at and not declined:
-            need(again_at > now, _("再打的时间已经过了，请写以后的时间。"))
+            require(again_at > now, _("再打的时间已经过了，请写以后的时间。"))
             if (last := link.matter.window_ends) and again_at >= last:
-                raise Refusal(_("过了 %(day)s 就不能再评了，请约在这以前。") % {"day": language.deadline(last)})
+                raise Refusal(_("过了 %(day)s 就不能再评了，请约在这以前。") % {"day": language.format_deadline(last)})
         link.tries = (link.tries or 0) + 1 if link.rung_round == link.matter.round else 1
         link.rung_round, link.rung_at = link.matter.round, now
         link.ring_at, link.declined_at = (None, now) if declined else (again_at, None)
         link.save(update_fields=["rung_round", "tries", "rung_at", "ring_at", "declined_at"])
-        idempotency.settle(key, voice.thread.number)
+        idempotency.store_form_token_result(key, voice.thread.number)

@@ -19,8 +19,8 @@ from mulin import canon
 from mulin.apps.voice.models import Decision, Learnt, Voice
 from mulin.apps.voice.queries import categories
 from mulin.core import jobs, shared_cache
-from mulin.core.jobs.work import Work
-from mulin.core.records.days import local_day
+from mulin.core.jobs.work import JobRun
+from mulin.core.records.days import to_local_date
 from mulin.engines.text import Example, Model, Quality, train
 
 NAME = "voice.learn"
@@ -51,7 +51,7 @@ def outlived() -> QuerySet[Learnt]:
     return Learnt.objects.filter(Exists(shredded), forgotten_at=None)
 
 
-def learn(work: Work) -> None:
+def learn(work: JobRun) -> None:
     """Retrain the classifier after new decisions or erasures, and activate it unless an older version is pinned."""
     now = work.now()
     erased = list(outlived().values_list("version", flat=True))
@@ -60,7 +60,7 @@ def learn(work: Work) -> None:
     work.report_counters(examples=newest.examples if newest else 0, erased=len(erased))
     if not erased and newest is not None and newest.last_decision == last:
         return
-    taxonomy = categories.words_of(categories.on(local_day(now)))
+    taxonomy = categories.words_of(categories.on(to_local_date(now)))
     with work.held():
         lesson = list(examples(set(taxonomy)))
         model = train(lesson, taxonomy) if len(lesson) >= FEWEST else None

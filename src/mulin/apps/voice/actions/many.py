@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.records import idempotency
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
 
@@ -18,8 +18,8 @@ def for_each(
     *, numbers: Iterable[str], step: Callable[[str], object], by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Call an action for each number in one transaction. A refusal names the number at which it stopped."""
-    with writing(by=by, now=now):
-        if idempotency.claim(key, now=now) is not None:
+    with write_to_register(by=by, now=now):
+        if idempotency.claim_form_token(key, now=now) is not None:
             return
         # A fixed order, so that concurrent bulk actions lock their rows in the same order.
         for number in sorted(numbers):

@@ -11,8 +11,8 @@ from mulin.apps.voice.rules import matter as rules
 from mulin.apps.voice.rules import speakers
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
 from mulin.apps.voice.rules.speakers import Known, Mark
-from mulin.core.people.phone import digits, hidden
-from mulin.core.places.normal import name_key
+from mulin.core.people.phone import extract_phone_digits, is_masked_phone
+from mulin.core.places.normal import build_name_key
 from mulin.core.records.transaction import FoldedTransaction
 
 LINKS = Prefetch(
@@ -33,8 +33,10 @@ def _known(numbers: Iterable[str]) -> tuple[list[Known], set[str]]:
     rows = _SPEAKERS.filter(thread__number__in=[*numbers])
     found, gone = {}, set()
     for number, state, person, key, registered, unit, called, phone in rows:
-        name = key or name_key(called)
-        phones = {digits(one): None for one in (phone, registered or "") if name or not hidden(one)}
+        name = key or build_name_key(called)
+        phones = {
+            extract_phone_digits(one): None for one in (phone, registered or "") if name or not is_masked_phone(one)
+        }
         found[number] = Known(number, str(person or ""), str(unit or ""), name, tuple(filter(None, phones)))
         if state in Voice.GONE:
             gone.add(number)

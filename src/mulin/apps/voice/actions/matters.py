@@ -24,14 +24,14 @@ from mulin.apps.voice.rules.matter import HANDING, Phase
 from mulin.apps.voice.rules.promising import NEAREST
 from mulin.apps.voice.rules.words import fitting
 from mulin.core import gate
-from mulin.core.events import MatterOpened, publish
+from mulin.core.events import MatterOpened, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.groups.queries import committee_of
+from mulin.core.groups.queries import get_community_committee
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.records import idempotency
 from mulin.core.records import search as search_index
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Changed, Refusal
 
 
@@ -61,22 +61,22 @@ def open_matter(
     community with identical text.
     """
     text = wording(title=title, description=description, category=category, klass=klass, where=where)
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         voice = take_voice(number)
-        gate.need(by, "matter.open", voice)
-        if idempotency.claim(key, now=now) is not None:
+        gate.require_permission(by, "matter.open", voice)
+        if idempotency.claim_form_token(key, now=now) is not None:
             return Matter.objects.select_related("thread", "holder").get(thread__number=number)
         if voice.state != Voice.State.WAITING:
             raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state})
         if voice.place.kind == PlaceKind.STREET:
             raise Refusal(_("这条诉求还没有落到社区，请先转给所在的社区或村。"))
-        transition = begin(writer, [voice], text, holder=committee_of(voice.place_path))
+        transition = begin(writer, [voice], text, holder=get_community_committee(voice.place_path))
         decide(transition.matter, category, suggested=suggested, by=by, now=now)
         if ask is not None:
             _ask(transition, ask, message, why)
         tie(writer, transition, others(voice, by=by, together=together, same=same), "")
-        idempotency.settle(key, number)
-        publish(MatterOpened(number, text.title, transition.matter.place_path, now))
+        idempotency.store_form_token_result(key, number)
+        publish_event(MatterOpened(number, text.title, transition.matter.place_path, now))
     return transition.matter
 
 
@@ -112,7 +112,7 @@ def edit(
         transition.apply_entry("edited", fact)
         transition.matter.description = description.strip()
         edited = transition.save_and_notify()
-        search_index.index_many(search.MATTER, [search.matter_text(edited)])
+        search_index.index_search_texts(search.MATTER, [search.matter_text(edited)])
         return edited
 
 
@@ -122,7 +122,7 @@ def ask(
     """Ask a unit to take on a matter; a returned matter is reassigned by the sub-district office only."""
     with matter_transaction(number, None, by=by, now=now, key=key) as transition:
         returned = transition.state.phase is Phase.RETURNED
-        gate.need(by, "matter.steer" if returned else "matter.open", transition.matter)
+        gate.require_permission(by, "matter.steer" if returned else "matter.open", transition.matter)
         if transition.is_replay:
             return transition.matter
         if transition.state.phase in HANDING:

@@ -28,16 +28,16 @@ from mulin.core.events import (
     RemarkNoted,
     ResolutionInForce,
     ResolutionRevoked,
-    publish,
+    publish_event,
 )
 from mulin.core.gate import Grant, Viewer
 from mulin.core.groups.models import Group
-from mulin.core.groups.queries import committee_of
+from mulin.core.groups.queries import get_community_committee
 from mulin.core.meetings import audience
-from mulin.core.meetings.audience import Recipient, Topics
+from mulin.core.meetings.audience import AgendaTopics, Recipient
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
 SAID_THERE = "会上说到这件事"
@@ -48,7 +48,7 @@ def on_meeting_decided(event: MeetingDecided) -> None:
     number = _home(event.number)
     if not number:
         return
-    with writing(by=Viewer(ref=event.by), now=event.at) as writer:
+    with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
         transition = lock_matter(writer, number)
         fact = {"meeting": event.meeting, "text": event.disposition}
         if transition.state.phase is Phase.MEETING:
@@ -68,7 +68,7 @@ def _home(number: str) -> str:
 def on_remark_noted(event: RemarkNoted) -> None:
     """Record a remark at a meeting as a voice, linked to the agenda item's matter if that is in progress."""
     keeper = Viewer(ref=event.by, grants=(Grant("voice.record", event.place_path),))  # who keeps a meeting hears it
-    with writing(by=keeper, now=event.at) as writer:
+    with write_to_register(by=keeper, now=event.at) as writer:
         person = Person.objects.filter(uuid=event.person).first() if event.person else None
         slip = record(
             by=keeper,
@@ -86,7 +86,7 @@ def on_remark_noted(event: RemarkNoted) -> None:
         about = _home(event.about) if event.about else ""
         if about and Matter.objects.filter(thread__number=about, phase__in=LIVE).exists():
             tie(writer, lock_matter(writer, about), [take_voice(number)], SAID_THERE)
-        publish(RemarkHeard(event.act, number, str(slip.voice.words.uuid), event.at))
+        publish_event(RemarkHeard(event.act, number, str(slip.voice.words.uuid), event.at))
 
 
 def on_resolution_in_force(event: ResolutionInForce) -> None:
@@ -97,7 +97,7 @@ def on_resolution_in_force(event: ResolutionInForce) -> None:
     number = _home(event.matter)
     if not number:
         return
-    with writing(by=Viewer(ref=event.by), now=event.at, on_behalf_of=f"unit:{event.unit}") as writer:
+    with write_to_register(by=Viewer(ref=event.by), now=event.at, on_behalf_of=f"unit:{event.unit}") as writer:
         transition = lock_matter(writer, number)
         unit = Group.objects.get(uuid=event.unit)
         if transition.state.phase not in ANSWERING:
@@ -121,13 +121,13 @@ def _without_door(event: ResolutionInForce, matter: Matter) -> str:
 def on_resolution_revoked(event: ResolutionRevoked) -> None:
     """Release the undelivered commitments of a revoked resolution and note the revocation on its matters."""
     for number in sorted(set(map(_home, event.matters)) - {""}):
-        with writing(by=Viewer(ref=event.by), now=event.at) as writer:
+        with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
             transition = lock_matter(writer, number)
             transition.apply_entry("discussed", {"meeting": event.meeting, "text": f"会上的决议撤销了：{event.reason}"})
             transition.save_and_notify()
     rows = Commitment.objects.filter(uuid__in=event.duties, delivered_at=None, dropped_at=None)
     for row in rows.select_related("matter__thread").order_by("matter", "pk"):
-        with writing(by=Viewer(ref=event.by), now=event.at) as writer:
+        with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
             transition = lock_matter(writer, row.matter.thread.number)
             state, name = transition.state, str(row.uuid)
             if state.phase is Phase.PROMISED and any(one.id == name for one in state.open_promises):
@@ -139,7 +139,7 @@ def on_resolution_revoked(event: ResolutionRevoked) -> None:
                 transition.save_and_notify()
 
 
-def speakers(topics: Topics) -> Iterator[Recipient]:
+def speakers(topics: AgendaTopics) -> Iterator[Recipient]:
     """Yield, as recipients, the speakers of the matters and voices on a meeting's agenda."""
     homes = {number: _home(number) for number in topics.numbers}
     if matters := [home for home in homes.values() if home]:
@@ -167,7 +167,7 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
     home = _home(event.number)
     if not home:
         return
-    with writing(by=Viewer(ref=event.by), now=event.at) as writer:
+    with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
         transition = lock_matter(writer, home)
         judging.refuse_writer(event.by, transition)
         wrote = any(ref in transition.state.writers for ref in event.logins)
@@ -183,7 +183,7 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
     )
     for place, voice in enumerate(voices.select_related("thread", "speaker").order_by("pk")):
         if place:  # her voice before this one may have been judged
-            with writing(by=Viewer(ref=event.by), now=event.at) as writer:
+            with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
                 transition = lock_matter(writer, home)
         state, number = transition.state, voice.thread.number
         barred = voice.recorded_by == event.by or state.owners & set(event.groups)
@@ -220,12 +220,12 @@ def on_pledge_made(event: PledgeMade) -> None:
     group takes no matters, the commitment falls to the committee.
     """
     group = Group.objects.get(uuid=event.group)
-    owner = group if group.answers else committee_of(group.place_path)
+    owner = group if group.answers else get_community_committee(group.place_path)
     by = Viewer(
         ref=event.by,
         grants=tuple(Grant(verb, group.place_path) for verb in ("voice.record", "voice.read", "matter.open")),
     )
-    with writing(by=by, now=event.at) as writer:
+    with write_to_register(by=by, now=event.at) as writer:
         slip = record(
             by=by,
             now=event.at,
@@ -243,11 +243,11 @@ def on_pledge_made(event: PledgeMade) -> None:
             description=f"{event.holder}在选举（{event.election}）时的承诺：{event.what}",
             category="other",
             klass="complex",
-            ask=owner if owner.answers and owner != committee_of(group.place_path) else None,
+            ask=owner if owner.answers and owner != get_community_committee(group.place_path) else None,
             by=by,
             now=event.at,
         )
         transition = lock_matter(writer, number)
         commit(transition, name=event.pledge, owner=owner, what=event.what, due=event.due)
         transition.save_and_notify()
-        publish(PledgeTaken(event.pledge, number, event.at))
+        publish_event(PledgeTaken(event.pledge, number, event.at))

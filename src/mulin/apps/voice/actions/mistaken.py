@@ -17,7 +17,7 @@ from mulin.apps.voice.models import Voice
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.records import search as search_index
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
 
@@ -27,10 +27,10 @@ def entered_by_mistake(*, number: str, by: Viewer, now: datetime) -> Voice:
     Refused once the voice is being handled, or its speaker has confirmed or supplemented it. A voice
     imported as closed counts as waiting.
     """
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         voice = take_voice(number)
         if by.ref != SYSTEM.ref:
-            gate.need(by, "voice.record", voice)
+            gate.require_permission(by, "voice.record", voice)
         if voice.state != Voice.State.WAITING and not is_closed_as_imported(voice):
             said = _("%(number)s 已经处理过了（%(state)s），不能撤销。")
             raise Refusal(said % {"number": number, "state": voice.get_state_display()})
@@ -40,7 +40,7 @@ def entered_by_mistake(*, number: str, by: Viewer, now: datetime) -> Voice:
         voice.save(update_fields=["state", "due_at"])
         writer.add_entry(voice.thread, "entered_by_mistake", {})
         writer.update_thread(voice.thread, state=Voice.State.MISTAKE, due=None)
-        search_index.forget(search.VOICE, [voice.pk])
+        search_index.remove_from_search_index(search.VOICE, [voice.pk])
     return voice
 
 
@@ -49,7 +49,7 @@ def retype(*, number: str, record: Callable[[], Slip], by: Viewer, now: datetime
 
     Refused once its receipt is printed, its speaker has confirmed it, or it is being handled.
     """
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         wrong = take_voice(number)
         if wrong.recorded_by != by.ref:
             raise Http404

@@ -21,10 +21,10 @@ from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.rules.words import fitting
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.places.queries import without_door
+from mulin.core.places.queries import coarsen_to_building
 from mulin.core.records import search as search_index
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import Writer
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import Refusal
 
 LONGEST_TITLE = 60
@@ -64,14 +64,14 @@ def join(matter: Matter, voices: Sequence[Voice], *, by: Viewer, now: datetime, 
 
 
 def begin(
-    writer: Writer, voices: Sequence[Voice], text: Wording, *, holder: Group, level: int = 0, **more: Any
+    writer: RegisterWriter, voices: Sequence[Voice], text: Wording, *, holder: Group, level: int = 0, **more: Any
 ) -> MatterTransaction:
     """Create a matter under the first voice's number and return its transition, not yet saved.
 
     The clock starts when that voice was recorded.
     """
     first = voices[0]
-    version = version_on(text.klass, local_day(writer.now))
+    version = version_on(text.klass, to_local_date(writer.now))
     due = deadline(version, first.recorded_at)
     numbers = [row.thread.number for row in voices]
     limits = more.pop("limits", {row.thread.number: end for row in voices if (end := row.hotline_limit)})
@@ -97,7 +97,7 @@ def begin(
         payload["same"] = same
     refuse_doors(payload, Voice.objects.filter(pk__in=[row.pk for row in voices]))
     opened = writer.add_entry(first.thread, "opened", payload)
-    ground = without_door(first.spot or first.place)  # a matter is public, and this may be a speaker's own door
+    ground = coarsen_to_building(first.spot or first.place)  # a matter is public, and this may be a speaker's own door
     writer.update_thread(first.thread, place_path=ground.path)
     matter = Matter.objects.create(
         thread=first.thread,
@@ -116,7 +116,7 @@ def begin(
         clock_start=first.recorded_at,
         due_at=due,
     )
-    search_index.index_many(search.MATTER, [search.matter_text(matter)])
+    search_index.index_search_texts(search.MATTER, [search.matter_text(matter)])
     join(matter, voices, by=writer.by, now=writer.now, reason=more.get("reason", ""))
     transition = lock_matter(writer, first.thread.number)
     transition.saved_rounds, transition.saved_marks = (

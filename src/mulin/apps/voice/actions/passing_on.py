@@ -14,16 +14,16 @@ from mulin.apps.voice.queries import timeline
 from mulin.apps.voice.queries.staff import registered_as
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import direct, following, kinds
-from mulin.core.notifications.actions import Details, Draft
+from mulin.core.notifications.actions import Addressee, MessageDetails
 from mulin.core.notifications.contacts import Contact
 from mulin.core.notifications.models import Notification
-from mulin.core.notifications.short_forms import Short
-from mulin.core.people.phone import digits
-from mulin.core.places.normal import name_key
-from mulin.core.records.writing import Line, Writer
+from mulin.core.notifications.short_forms import ShortMessage
+from mulin.core.people.phone import extract_phone_digits
+from mulin.core.places.normal import build_name_key
+from mulin.core.records.writing import EntryData, RegisterWriter
 
 APP = "voice"
-ASSESSMENT = kinds.Kind("voice.assessment", at_once=True)  # a weekly digest would use up her days to answer
+ASSESSMENT = kinds.NotificationKind("voice.assessment", at_once=True)  # a weekly digest would use up her days to answer
 OPENS_ASSESSMENT, ENDS_ASSESSMENT = frozenset({"delivered", "explained"}), frozenset({"settled", "reopened"})
 REQUEST = "，请反映人评一评"
 NOT_TOLD = frozenset(
@@ -53,7 +53,7 @@ STANDING = (
 )
 
 
-def _split_step(line: Line) -> tuple[str, str]:
+def _split_step(line: EntryData) -> tuple[str, str]:
     """Return an entry's headline and detail text; "reports progress" alone tells a resident nothing."""
     what, text = timeline.tell(line)
     return what, "" if line.verb in BARE else " ".join(text.split())
@@ -63,26 +63,30 @@ def _join(parts: Iterable[str]) -> str:
     return "".join(part if part[-1] in "。！？…" else f"{part}。" for part in parts if part)
 
 
-def _step(line: Line) -> str:
+def _step(line: EntryData) -> str:
     return _join(_split_step(line))
 
 
-def _build_details(lines: Sequence[Line], title: str, link: str) -> Details:
+def _build_details(lines: Sequence[EntryData], title: str, link: str) -> MessageDetails:
     """Build a notification's short form from the entries' headlines, with their detail texts as its note."""
     steps = [_split_step(line) for line in lines]
     news, note = (_join(parts).removesuffix("。") for parts in zip(*steps, strict=True))
-    return Details(short=Short(news.replace(" ", ""), title=title, note=note), link=link)
+    return MessageDetails(short=ShortMessage(news.replace(" ", ""), title=title, note=note), link=link)
 
 
-def drafts(voices: Iterable[Voice]) -> list[Draft]:
+def drafts(voices: Iterable[Voice]) -> list[Addressee]:
     """Build one notification draft per speaker, under that speaker's first voice, so nobody is notified twice."""
     rows = sorted(voices, key=lambda voice: voice.pk)
     known = registered_as(rows)
-    first: dict[object, Draft] = {}
+    first: dict[object, Addressee] = {}
     for voice in rows:
         person = known[voice.pk][0] if len(known[voice.pk]) == 1 and not voice.confidential else None
-        nameless = (digits(voice.speaker_phone), name_key(voice.speaker_name)) if voice.speaker_phone else voice.pk
-        draft = Draft(voice.thread.number, person, voice.place_path, phone=bool(voice.speaker_phone))
+        nameless = (
+            (extract_phone_digits(voice.speaker_phone), build_name_key(voice.speaker_name))
+            if voice.speaker_phone
+            else voice.pk
+        )
+        draft = Addressee(voice.thread.number, person, voice.place_path, phone=bool(voice.speaker_phone))
         first.setdefault(person or nameless, draft)
     return list(first.values())
 
@@ -102,7 +106,7 @@ def _remove_request_to_assess(number: str) -> None:
     Notification.objects.bulk_update(rows, ["text", "short"])
 
 
-def of_matter(matter: Matter, said: Sequence[Line], writer: Writer) -> None:
+def of_matter(matter: Matter, said: Sequence[EntryData], writer: RegisterWriter) -> None:
     """Notify a matter's speakers and followers of its new entries, in Chinese."""
     told = [line for line in said if line.verb not in NOT_TOLD]
     if not told:
@@ -111,7 +115,7 @@ def of_matter(matter: Matter, said: Sequence[Line], writer: Writer) -> None:
     if verbs & ENDS_ASSESSMENT:
         _remove_request_to_assess(matter.thread.number)
     voices = _behind(matter.pk)
-    followers = following.people(matter.thread.number) if matter.thread.public else []
+    followers = following.list_thread_followers(matter.thread.number) if matter.thread.public else []
     if not voices and not followers:
         return
     with translation.override("zh-hans"):
@@ -120,21 +124,25 @@ def of_matter(matter: Matter, said: Sequence[Line], writer: Writer) -> None:
         details = _build_details(told, matter.title, link)
     speakers = drafts(voices)
     hers = replace(details, kind=ASSESSMENT.name) if verbs & OPENS_ASSESSMENT else details
-    notifications.tell(app=APP, about=matter.thread.number, text=text, drafts=speakers, now=writer.now, details=hers)
+    notifications.queue_notifications(
+        app=APP, about=matter.thread.number, text=text, drafts=speakers, now=writer.now, details=hers
+    )
     spoke = {draft.person for draft in speakers}
-    others = [direct.to_person(one) for one in followers if one not in spoke]
-    notifications.tell(
+    others = [direct.build_person_addressee(one) for one in followers if one not in spoke]
+    notifications.queue_notifications(
         app=direct.APP, about=matter.thread.number, text=text, drafts=others, now=writer.now, details=details
     )
 
 
-def of_voice(voice: Voice, line: Line, writer: Writer) -> None:
+def of_voice(voice: Voice, line: EntryData, writer: RegisterWriter) -> None:
     """Notify one speaker of a new entry on the voice itself."""
     with translation.override("zh-hans"):
         text = _("您说的事：%(step)s凭回执能看全部。") % {"step": _step(line)}
         details = _build_details([line], "", reverse("voice:slip", args=[voice.thread.number]))
     number = voice.thread.number
-    notifications.tell(app=APP, about=number, text=text, drafts=drafts([voice]), now=writer.now, details=details)
+    notifications.queue_notifications(
+        app=APP, about=number, text=text, drafts=drafts([voice]), now=writer.now, details=details
+    )
 
 
 def contacts(numbers: Iterable[str]) -> dict[str, Contact]:

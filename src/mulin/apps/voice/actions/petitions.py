@@ -21,40 +21,42 @@ from mulin.apps.voice.queries import petitions as queries
 from mulin.apps.voice.rules import petition as rules
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.groups.queries import office_of_street
+from mulin.core.groups.queries import get_subdistrict_office
 from mulin.core.notifications import actions as notifications
 from mulin.core.records import idempotency
 from mulin.core.records.calendar import VERB
-from mulin.core.records.days import local_day
-from mulin.core.records.sealed import seal
-from mulin.core.records.writing import Writer, writing
-from mulin.core.refusals import need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.sealed import store_sealed_text
+from mulin.core.records.writing import RegisterWriter, write_to_register
+from mulin.core.refusals import require
 
 
 def _tell(voice: Voice, text: str, now: datetime) -> None:
     """Notify a petitioner through the office's call list, since the complaint may be about the community."""
     number = voice.thread.number
-    draft = notifications.Draft(number, voice.speaker, office_of_street().place_path, phone=bool(voice.speaker_phone))
-    notifications.tell(app=APP, about=number, text=text, drafts=[draft], now=now)
+    draft = notifications.Addressee(
+        number, voice.speaker, get_subdistrict_office().place_path, phone=bool(voice.speaker_phone)
+    )
+    notifications.queue_notifications(app=APP, about=number, text=text, drafts=[draft], now=now)
 
 
 def _aside(voice: Voice, refs: Iterable[str], now: datetime) -> str:
-    named, handlers = set(refs), queries.staff(voice, queries.HANDLE, local_day(now))
+    named, handlers = set(refs), queries.staff(voice, queries.HANDLE, to_local_date(now))
     # At least one member of the office must remain to handle the petition.
-    need(not handlers or handlers.keys() - named, _("街道办的人都回避，就没有人能办了。请转给上一级信访部门。"))
+    require(not handlers or handlers.keys() - named, _("街道办的人都回避，就没有人能办了。请转给上一级信访部门。"))
     return " ".join(sorted(named))
 
 
 def receive(*, number: str, by: Viewer, now: datetime, aside: Sequence[str] = ()) -> Petition:
     """Refer a waiting voice to the office as a petition, whose deadlines count from the day it was heard."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         voice = take_voice(number)
-        gate.need(by, "matter.open", voice)
-        need(
+        gate.require_permission(by, "matter.open", voice)
+        require(
             voice.state == Voice.State.WAITING,
             _("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state},
         )
-        day = local_day(voice.heard_at)
+        day = to_local_date(voice.heard_at)
         state = rules.fold(
             [
                 writer.add_entry(
@@ -76,12 +78,12 @@ def _take(number: str, by: Viewer) -> Petition:
     voice = take_voice(number)
     row = get_object_or_404(Petition, voice=voice)
     row.voice = voice
-    gate.need(by, queries.HANDLE, row)
+    gate.require_permission(by, queries.HANDLE, row)
     refuse_gone(voice)
     return row
 
 
-def _move(writer: Writer, row: Petition, verb: str, fact: dict[str, Any]) -> None:
+def _move(writer: RegisterWriter, row: Petition, verb: str, fact: dict[str, Any]) -> None:
     writer.add_entry(row.voice.thread, verb, fact)
     state = rules.fold(writer.list_thread_entries(row.voice.thread))
     row.stage, row.due_on = state.stage, state.due_on
@@ -104,19 +106,19 @@ def issue(
 
     `authority` is the body that is competent instead, approved the extension, or reviews the decision.
     """
-    with writing(by=by, now=now) as writer:
-        if idempotency.claim(key, now=now) is not None:
+    with write_to_register(by=by, now=now) as writer:
+        if idempotency.claim_form_token(key, now=now) is not None:
             return
         row = _take(number, by)
-        need(
+        require(
             verb == rules.ACCEPTED or (text.strip() and authority.strip()),
             _("请写明理由或处理意见，以及有关的机关或负责人。"),
         )
         fact = {
-            "text": seal(text.strip())[1],
+            "text": store_sealed_text(text.strip())[1],
             "authority": authority.strip(),
             "days": days,
-            "sender": office_of_street().name,
+            "sender": get_subdistrict_office().name,
         }
         _move(writer, row, verb, fact)
         _tell(row.voice, "街道办有一份文书要交给您，凭回执也能看。", now)
@@ -124,8 +126,8 @@ def issue(
 
 def serve(*, number: str, on: date, way: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record when and how a petition's latest letter reached the speaker."""
-    with writing(by=by, now=now) as writer:
-        if idempotency.claim(key, now=now) is None:
+    with write_to_register(by=by, now=now) as writer:
+        if idempotency.claim_form_token(key, now=now) is None:
             _move(writer, _take(number, by), rules.SERVED, {"on": on.isoformat(), "way": way})
 
 
@@ -136,7 +138,7 @@ def stand_aside(*, number: str, aside: Sequence[str], by: Viewer, now: datetime)
     """
     with transaction.atomic():
         row = _take(number, by)
-        need(aside, _("请选谁要回避。"))
+        require(aside, _("请选谁要回避。"))
         row.aside = _aside(row.voice, [*row.aside.split(), *aside], now)
         row.save(update_fields=["aside"])
 
@@ -146,9 +148,11 @@ def set_limits(*, limits: rules.Limits, starts_on: date, source: str, by: Viewer
     if not by.can_somewhere(VERB):
         raise Http404
     for days, most in zip(limits, rules.STATUTORY, strict=True):
-        need(days <= most, _("%(days)s 天比条例定的 %(most)s 天长，本地只能定得更短。") % {"days": days, "most": most})
-    need(source.strip(), _("请写明按什么定的：哪条规定，或者谁决定的。"))
-    need(starts_on >= local_day(now), _("只能从今天或以后的日子算起。"))
+        require(
+            days <= most, _("%(days)s 天比条例定的 %(most)s 天长，本地只能定得更短。") % {"days": days, "most": most}
+        )
+    require(source.strip(), _("请写明按什么定的：哪条规定，或者谁决定的。"))
+    require(starts_on >= to_local_date(now), _("只能从今天或以后的日子算起。"))
     return PetitionRule.objects.create(
         **limits._asdict(), starts_on=starts_on, source=source.strip(), set_by=by.ref, set_at=now
     )

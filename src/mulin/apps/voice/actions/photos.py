@@ -43,7 +43,10 @@ def keep_hers(thread: Thread, photos: Sequence[Photo], *, role: str, now: dateti
     if len(photos) > MOST:
         said = ngettext("一次最多 %(n)s 张照片。", "一次最多 %(n)s 张照片。", MOST)
         raise Refusal(said % {"n": MOST})
-    kept = [attachments.keep(thread, photo.data, role=role, audience=Attachment.STAFF, now=now) for photo in photos]
+    kept = [
+        attachments.create_attachment(thread, photo.data, role=role, audience=Attachment.STAFF, now=now)
+        for photo in photos
+    ]
     return {"photos": [row.sha256 for row in kept]} if kept else {}
 
 
@@ -54,4 +57,4 @@ def drop_hers(voice: Voice, *, by: Viewer, now: datetime) -> None:
         .select_related("thread")
         .order_by("pk")
     ):
-        attachments.drop(row, by=by, now=now)
+        attachments.delete_attachment(row, by=by, now=now)

@@ -20,8 +20,8 @@ from mulin.core.access.models import ApiKey
 from mulin.core.gate import Viewer
 from mulin.core.places.geometry import Point
 from mulin.core.places.models import Place
-from mulin.core.places.queries import community_path, without_door
-from mulin.core.records.writing import writing
+from mulin.core.places.queries import coarsen_to_building, get_community_path
+from mulin.core.records.writing import write_to_register
 
 SAME = timedelta(days=1)  # the same post of the same program within a day is the same voice
 
@@ -71,14 +71,14 @@ def post(*, sent: Post, key: ApiKey, now: datetime) -> tuple[Slip, bool]:
     source = hashlib.sha256(f"{key.uuid} {sent.print}".encode()).hexdigest()
     # Identical posts older than the window are counted into the form token, so a later one is a new voice.
     before = Voice.objects.filter(source_key=source, recorded_at__lte=now - SAME).count()
-    known = sent.place if sent.place.path != community_path(sent.place.path) else None
-    with writing(by=by, now=now):
+    known = sent.place if sent.place.path != get_community_path(sent.place.path) else None
+    with write_to_register(by=by, now=now):
         slip = intake.record(
             by=by,
             now=now,
             words=sent.said,
             channel=Channel.OPEN311,
-            place=without_door(sent.place),
+            place=coarsen_to_building(sent.place),
             where=Where(sent.address[:LONGEST], known, sent.point, for_unit=True),
             kind=Kind.COMPLAINT,
             speaker=Speaker(name=sent.name, phone=sent.phone),

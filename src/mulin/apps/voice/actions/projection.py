@@ -11,9 +11,9 @@ from mulin.apps.voice.rules import matter as rules
 from mulin.apps.voice.rules.clock import last_day
 from mulin.apps.voice.rules.state import Round as Turn
 from mulin.core.groups.models import Group
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry, Thread
-from mulin.core.records.writing import Writer, told
+from mulin.core.records.writing import RegisterWriter, group_entries_by_thread
 
 
 def columns(state: rules.Matter) -> dict[str, Any]:
@@ -59,7 +59,7 @@ def round_columns(turn: Turn) -> dict[str, Any]:
         "yes": turn.yes,
         "pleased": turn.pleased,
         "due_month": month_of(last_day(turn.answer_due)) if turn.answer_due else 0,
-        "end_month": month_of(local_day(turn.ended_at)) if turn.ended_at else 0,
+        "end_month": month_of(to_local_date(turn.ended_at)) if turn.ended_at else 0,
     }
 
 
@@ -78,7 +78,7 @@ def project_rounds(matter: Matter, turns: Iterable[Turn]) -> None:
             Round.objects.create(matter=matter, number=turn.number, **columns)
 
 
-def project(writer: Writer, matter: Matter, state: rules.Matter, known: Collection[Turn] = ()) -> None:
+def project(writer: RegisterWriter, matter: Matter, state: rules.Matter, known: Collection[Turn] = ()) -> None:
     """Save a matter's state to its columns, its thread, and its rounds other than the unchanged `known` ones."""
     fresh = {name: value for name, value in columns(state).items() if getattr(matter, name) != value}
     for name, value in fresh.items():
@@ -144,7 +144,7 @@ def provide_rounds(*, using: str, **_more: Any) -> None:
     groups = {str(group.uuid): group for group in Group.objects.using(using)}
     entries = Entry.objects.using(using).filter(thread__matter__rounds=None, thread__matter__isnull=False)
     made = []
-    for thread, lines in told(entries):
+    for thread, lines in group_entries_by_thread(entries):
         state, matter = rules.fold(lines), without[thread]
         made += [
             Round(

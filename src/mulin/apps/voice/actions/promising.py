@@ -21,13 +21,13 @@ from mulin.apps.voice.rules import accepting, clock
 from mulin.apps.voice.rules.matter import Phase, Promise
 from mulin.apps.voice.rules.promising import NEAREST
 from mulin.core import gate
-from mulin.core.events import MatterPromised, publish
+from mulin.core.events import MatterPromised, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.language import short_day
-from mulin.core.records.days import local_day
+from mulin.core.language import format_short_date
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
-from mulin.core.typed import plain
+from mulin.core.typed import normalize_input
 
 ANEW = frozenset({"asked", "handover_accepted", "reopened", "met", "released"})  # after these the holder answers anew
 
@@ -46,7 +46,7 @@ def commit(transition: MatterTransaction, *, name: str, owner: Group, what: str,
         due_on=due,
         promised_at=now,
     )
-    publish(MatterPromised(number, owner.name, what, due, now))
+    publish_event(MatterPromised(number, owner.name, what, due, now))
 
 
 def _first_said(transition: MatterTransaction, now: datetime) -> date:
@@ -61,7 +61,7 @@ def _first_said(transition: MatterTransaction, now: datetime) -> date:
             first = None
         elif first is None and line.verb in {"promised", "milestone"} and "resolution" not in line.payload:
             first = line.at
-    return local_day(first or now)
+    return to_local_date(first or now)
 
 
 def same_words(one: str, other: str) -> bool:
@@ -70,7 +70,7 @@ def same_words(one: str, other: str) -> bool:
     >>> same_words("修凳", "修 凳。"), same_words("修凳", "修门")
     (True, False)
     """
-    return [*filter(str.isalnum, plain(one))] == [*filter(str.isalnum, plain(other))]
+    return [*filter(str.isalnum, normalize_input(one))] == [*filter(str.isalnum, normalize_input(other))]
 
 
 def alone(transition: MatterTransaction, now: datetime) -> date:
@@ -85,7 +85,7 @@ def alone(transition: MatterTransaction, now: datetime) -> date:
     standing = [one.due for one in state.open_promises]
     if state.phase is Phase.PLANNED and state.own_due is not None:
         standing.append(clock.last_day(state.own_due))
-    today, most = local_day(now), timedelta(days=version_of(transition).promise_days)
+    today, most = to_local_date(now), timedelta(days=version_of(transition).promise_days)
     return min(today + most, max(_first_said(transition, now) + most, today, *standing))
 
 
@@ -98,7 +98,7 @@ def promise(transition: MatterTransaction, *, what: str, due: date, now: datetim
             another_day(transition, known, due, "", now)
             return
     name, last = str(uuid.uuid4()), alone(transition, now)
-    late = {"late": True} if last < local_day(now) else {}
+    late = {"late": True} if last < to_local_date(now) else {}
     commit(transition, name=name, owner=holder, what=what, due=min(due, last), **late)
     if due > last:
         why = _("已经过了最迟的日子") if late else _("超过了单位自己能答应的日子")
@@ -109,7 +109,7 @@ def another_day(transition: MatterTransaction, known: Promise, due: date, text: 
     """Bring a commitment's due date forward, or request a later one."""
     fact = {"id": known.id, "what": known.what, "was": known.due.isoformat(), "due": due_day(due, now), "text": text}
     if due == known.due:
-        raise Refusal(_("本来说好的就是%(day)s。") % {"day": short_day(due)})
+        raise Refusal(_("本来说好的就是%(day)s。") % {"day": format_short_date(due)})
     if due < known.due:
         transition.apply_entry("brought_forward", {**fact, **NEAREST})
     else:
@@ -128,7 +128,7 @@ def chosen(transition: MatterTransaction, commitment: uuid.UUID | None, by: View
     if mine:
         return max(mine, key=lambda row: row.due)
     last = max(rows, key=lambda row: row.due)
-    if not gate.may(by, "matter.open", transition.matter):
+    if not gate.has_permission(by, "matter.open", transition.matter):
         owner = Group.objects.get(uuid=last.owner)
         raise Refusal(_("这一项是%(unit)s承诺的，延期由他们来申请。") % {"unit": owner.title})
     transition.writer.on_behalf_of = f"unit:{last.owner}"

@@ -17,28 +17,28 @@ from mulin.apps.voice.actions.taking import take_voice
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES
 from mulin.core import jobs, storage
 from mulin.core.gate import SYSTEM
-from mulin.core.jobs.work import Work
+from mulin.core.jobs.work import JobRun
 from mulin.core.records import attachments, file_removal, sound
 from mulin.core.records.checks import Finding
 from mulin.core.records.models import Attachment, Entry, Thread
-from mulin.core.records.sound import Sound
-from mulin.core.records.writing import writing
+from mulin.core.records.sound import ValidatedRecording
+from mulin.core.records.writing import write_to_register
 
 CONVERT = "voice.convert_recording"
 
 
-def check_recording(recording: bytes | Sound | None) -> Sound | None:
+def check_recording(recording: bytes | ValidatedRecording | None) -> ValidatedRecording | None:
     """Check a recording, if there is one, before anything is locked."""
-    return None if recording is None else sound.check(recording)
+    return None if recording is None else sound.validate_recording(recording)
 
 
-def name_recording(recording: Sound | None) -> dict[str, str]:
+def name_recording(recording: ValidatedRecording | None) -> dict[str, str]:
     """Return the entry payload that holds a recording's hash; empty without a recording."""
     return {"recording": recording.sha256} if recording else {}
 
 
-def _store(name: uuid.UUID, recording: Sound, suffix: str) -> dict[str, object]:
-    path = attachments.store(name, recording.data, suffix)
+def _store(name: uuid.UUID, recording: ValidatedRecording, suffix: str) -> dict[str, object]:
+    path = attachments.write_attachment_file(name, recording.data, suffix)
     return {
         "path": path,
         "content_type": recording.content_type,
@@ -47,33 +47,33 @@ def _store(name: uuid.UUID, recording: Sound, suffix: str) -> dict[str, object]:
     }
 
 
-def keep_recording(thread: Thread, recording: Sound | None, *, role: str, now: datetime) -> None:
+def keep_recording(thread: Thread, recording: ValidatedRecording | None, *, role: str, now: datetime) -> None:
     """Attach a recording to a voice's thread. Call this after the last refusal: a rollback leaves the file."""
     if recording is None:
         return
     name = uuid.uuid4()
     file = _store(name, recording, sound.SUFFIXES[recording.content_type])
     Attachment.objects.create(uuid=name, thread=thread, role=role, audience=Attachment.WORDS, at=now, **file)
-    jobs.ask(CONVERT, by=SYSTEM, now=now, facts={"recording": str(name)})
+    jobs.enqueue_job(CONVERT, by=SYSTEM, now=now, facts={"recording": str(name)})
 
 
-def _convert(work: Work) -> None:
+def _convert(work: JobRun) -> None:
     """Convert a stored recording to AAC, keeping the row's uuid, since a restore treats a missing uuid as erased."""
     row = Attachment.objects.select_related("thread").filter(uuid=work.facts["recording"]).first()
     if row is None or work.cursor.get("converted"):
         return
     with work.held():
-        original = storage.read(row.path)
-        converted = None if original is None else sound.convert(original)
+        original = storage.read_file(row.path)
+        converted = None if original is None else sound.convert_to_aac(original)
     if converted is None:
         return
-    with work.step(converted=True), writing(by=SYSTEM, now=work.now()) as writer:
+    with work.step(converted=True), write_to_register(by=SYSTEM, now=work.now()) as writer:
         take_voice(row.thread.number)  # an erasure holds this lock too
         there = Attachment.objects.filter(pk=row.pk)
         if there.exists():
             there.update(**_store(row.uuid, converted, ".aac.m4a"))
             writer.add_entry(row.thread, "recording_converted", {"was": row.sha256, **name_recording(converted)})
-            file_removal.delete_on_commit(row.path, now=work.now())
+            file_removal.delete_files_on_commit(row.path, now=work.now())
 
 
 def find_changed() -> Iterator[Finding]:
@@ -82,7 +82,7 @@ def find_changed() -> Iterator[Finding]:
     naming = Entry.objects.filter(payload__contains='"recording":"').values_list("payload", flat=True)
     named = {json.loads(payload).get("recording") for payload in naming.iterator()} if rows else set()
     for number, path, digest in rows:
-        data = storage.read(path)
+        data = storage.read_file(path)
         if data is None:  # converted or erased meanwhile; a restore names files that are missing
             continue
         if hashlib.sha256(data).hexdigest() != digest or digest not in named:

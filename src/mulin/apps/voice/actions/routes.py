@@ -17,7 +17,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.places.models import Place
 from mulin.core.records.calendar import VERB
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 
@@ -31,7 +31,7 @@ def add_route(
         raise Refusal(_("%(unit)s 现在不承接事项，请另选一家。") % {"unit": unit.title})
     if not source.strip():
         raise Refusal(_("请写明按什么定的：哪条规定，或者谁决定的。"))
-    if starts_on < local_day(now):
+    if starts_on < to_local_date(now):
         raise Refusal(_("只能从今天或以后的日子算起。"))
     with transaction.atomic():
         same = Route.objects.select_for_update().filter(place=place, category=category, ends_on=None)
@@ -40,7 +40,7 @@ def add_route(
                 raise Refusal(_("这里的这一类，已经从 %(day)s 起归%(unit)s了；请先停掉那一条。") % _named(row))
             row.ends_on = starts_on - timedelta(days=1)
             row.save(update_fields=["ends_on"])
-        changed(local_day(now))
+        changed(to_local_date(now))
         return Route.objects.create(
             place=place,
             place_path=place.path,
@@ -61,7 +61,7 @@ def end_route(*, route: Route, by: Viewer, now: datetime) -> None:
     """End a route so that it no longer applies from today on; ending it again changes nothing."""
     if not by.can(VERB, route.place_path):
         raise Http404
-    day = local_day(now) - timedelta(days=1)
+    day = to_local_date(now) - timedelta(days=1)
     with transaction.atomic():
         Route.objects.filter(pk=route.pk, ends_on=None).update(ends_on=max(day, route.starts_on - timedelta(days=1)))
-        changed(local_day(now))
+        changed(to_local_date(now))

@@ -18,7 +18,7 @@ from mulin.apps.voice.queries.classes import KEY
 from mulin.core import shared_cache
 from mulin.core.gate import Viewer
 from mulin.core.records.calendar import VERB
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 LONGEST_HOURS, LONGEST_DAYS, MOST_LEAST = 24 * 31, 366, 1000
@@ -54,7 +54,7 @@ def set_class(*, code: str, version: Version, starts_on: date, source: str, by: 
         raise Refusal(_("逾期上报要一级比一级晚：社区、街道、领导班子。"))
     if not version.name.strip() or not source.strip():
         raise Refusal(_("请写明叫什么、按什么定的：哪条规定，或者谁决定的。"))
-    if starts_on < local_day(now):
+    if starts_on < to_local_date(now):
         raise Refusal(_("新的时限只能从今天或以后的日子算起。"))
     with transaction.atomic():
         last = ResponseClass.objects.select_for_update().filter(code=code).order_by("-starts_on").first()
@@ -85,7 +85,7 @@ def set_least(*, least: int, starts_on: date, source: str, by: Viewer, now: date
         raise Refusal(_("件数要在 1 到 %(most)s 之间。") % {"most": MOST_LEAST})
     if not source.strip():
         raise Refusal(_("请写明按什么定的：哪条规定，或者谁决定的。"))
-    if starts_on < local_day(now):
+    if starts_on < to_local_date(now):
         raise Refusal(_("只能从今天或以后的日子算起。"))
     with transaction.atomic():
         if RateRule.objects.filter(starts_on=starts_on).exists():

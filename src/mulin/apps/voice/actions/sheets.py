@@ -18,8 +18,8 @@ from mulin.apps.voice.models import Sheet, Voice
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.core.records.locking import locked
-from mulin.core.records.writing import writing
+from mulin.core.records.locking import lock_row
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
 SIGNS = 8
@@ -65,9 +65,9 @@ def type_in(*, code: str, act: Callable[[Sheet], str], by: Viewer, now: datetime
     Typed
         It was typed in before.
     """
-    with writing(by=by, now=now):
-        sheet = locked(Sheet, "place", "voice__thread", code=code)
-        if sheet is None or not gate.may(by, "voice.record", sheet):
+    with write_to_register(by=by, now=now):
+        sheet = lock_row(Sheet, "place", "voice__thread", code=code)
+        if sheet is None or not gate.has_permission(by, "voice.record", sheet):
             raise Http404
         if sheet.typed_at is not None:
             raise Typed(sheet.number)

@@ -21,7 +21,7 @@ from mulin.apps.voice.models import Voice
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.records.models import Thread
-from mulin.core.records.writing import Writer, writing
+from mulin.core.records.writing import RegisterWriter, write_to_register
 
 SIGNS = 8
 
@@ -60,7 +60,7 @@ def fits(voice: Voice, secret: str) -> bool:
     return bool(voice.slip_mac) and any(hmac.compare_digest(voice.slip_mac, mac) for mac in macs)
 
 
-def issue(writer: Writer, voice: Voice, *, key: str, reason: str = "") -> Slip:
+def issue(writer: RegisterWriter, voice: Voice, *, key: str, reason: str = "") -> Slip:
     """Issue a receipt secret for a voice in the caller's transaction, invalidating any earlier one."""
     secret = make_secret(voice.thread.number, key)
     mac = secret_mac(voice.thread.number, secret)
@@ -79,14 +79,14 @@ def print_slips(*, numbers: Iterable[str], by: Viewer, now: datetime, key: str, 
     The same token gives the same secrets: a jammed printer loses nothing. Numbers the worker may not record for are
     left out.
     """
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         wanted = list(dict.fromkeys(numbers))
         # Evaluated only to take the locks, in the order of the primary keys.
         list(Thread.objects.select_for_update().filter(number__in=wanted).order_by("pk"))
         found = {
             voice.thread.number: voice
             for voice in Voice.objects.filter(thread__number__in=wanted).select_related("thread", "place", "words")
-            if gate.may(by, "voice.record", voice)
+            if gate.has_permission(by, "voice.record", voice)
         }
         made = [issue(writer, found[number], key=key, reason=reason) for number in wanted if number in found]
         speakers.recognise_all([slip.voice for slip in made], writer)  # whoever is handed a slip has been seen

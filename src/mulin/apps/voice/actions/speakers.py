@@ -23,7 +23,7 @@ from mulin.core import events, gate
 from mulin.core.events import PeopleMoved
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.models import Person
-from mulin.core.records.writing import Writer, writing
+from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
 
 UNSETTLED = Q(phase__in=[*LIVE, *JUDGING])
@@ -37,11 +37,11 @@ def _matters(voices: Iterable[Voice]) -> list[str]:
 
 
 def mark_again(
-    voices: Iterable[Voice], writer: Writer, *, judge: Collection[str] = (), unjudged: Collection[str] = ()
+    voices: Iterable[Voice], writer: RegisterWriter, *, judge: Collection[str] = (), unjudged: Collection[str] = ()
 ) -> None:
     """Update the speaker marks of the unsettled matters of voices whose speakers have changed.
 
-    Call this inside `writing`, with the voices already saved. The voices numbered in `judge` only followed
+    Call this inside `write_to_register`, with the voices already saved. The voices numbered in `judge` only followed
     and may evaluate from now on; evaluations made through those in `unjudged` were not their speakers'.
     """
     for number in _matters(voices):
@@ -52,7 +52,7 @@ def mark_again(
             transition.save_and_notify()
 
 
-def hold(writer: Writer, number: str) -> MatterTransaction | None:
+def hold(writer: RegisterWriter, number: str) -> MatterTransaction | None:
     """Lock a voice's unsettled matter, if any. Call this before locking the voice: all actions use that order."""
     rows = Matter.objects.filter(UNSETTLED, links__voice__thread__number=number, links__undone_at=None)
     found = rows.values_list("thread__number", flat=True).first()
@@ -64,7 +64,7 @@ def refuse_party(by: Viewer, voice: Voice, held: MatterTransaction | None) -> No
 
     A withdrawal would remove an evaluation.
     """
-    if held is None or held.state.phase not in JUDGING or gate.may(by, "own", voice):
+    if held is None or held.state.phase not in JUDGING or gate.has_permission(by, "own", voice):
         return
     if on_units_side(by, held.matter, held.state) or by.ref == voice.recorded_by:
         raise Refusal(_("正在请大家评这件事：办事的单位和当初记录的人不能替人收回，请换一位同事来记。"))
@@ -75,11 +75,11 @@ def recognise(*, number: str, by: Viewer, now: datetime) -> Voice:
 
     With a card, the voice is attributed to the card's holder and counts with that person's other voices.
     """
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         held = hold(writer, number)
         voice = take_voice(number)
-        worker = gate.may(by, "voice.record", voice) or gate.may(by, "voice.judge", voice)
-        if not (worker or (by.person and gate.may(by, "own", voice))):
+        worker = gate.has_permission(by, "voice.record", voice) or gate.has_permission(by, "voice.judge", voice)
+        if not (worker or (by.person and gate.has_permission(by, "own", voice))):
             raise Http404
         refuse_gone(voice)
         if held is not None and held.state.phase in JUDGING and on_units_side(by, held.matter, held.state):
@@ -91,7 +91,7 @@ def recognise(*, number: str, by: Viewer, now: datetime) -> Voice:
     return voice
 
 
-def recognise_all(voices: Iterable[Voice], writer: Writer) -> None:
+def recognise_all(voices: Iterable[Voice], writer: RegisterWriter) -> None:
     """Let those of these voices that only follow their matter evaluate it, since staff have met the speakers."""
     rows = Voice.objects.filter(pk__in=[voice.pk for voice in voices], links__judges=False, links__undone_at=None)
     if follow := list(rows.select_related("thread").distinct()):
@@ -103,7 +103,7 @@ def on_people_moved(event: PeopleMoved) -> None:
     voices = Voice.objects.filter(speaker__uuid__in=event.people, links__undone_at=None)
     standing = list(voices.filter(links__matter__phase__in=[*LIVE, *JUDGING]).distinct())
     if standing:
-        with writing(by=SYSTEM, now=event.at) as writer:
+        with write_to_register(by=SYSTEM, now=event.at) as writer:
             mark_again(standing, writer)
 
 

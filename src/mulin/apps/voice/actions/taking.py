@@ -8,13 +8,13 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.models import Voice
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.records.locking import locked
+from mulin.core.records.locking import lock_row
 from mulin.core.refusals import Refusal
 
 
 def take_voice(number: str) -> Voice:
     """Lock and return the voice with this number, or raise `Http404`."""
-    voice = locked(Voice, "thread", "speaker", thread__number=number)
+    voice = lock_row(Voice, "thread", "speaker", thread__number=number)
     if voice is None:
         raise Http404
     return voice
@@ -30,11 +30,11 @@ def refuse_gone(voice: Voice) -> None:
 
 def need_own(by: Viewer, voice: Voice) -> None:
     """Raise `Http404` unless the viewer is a voice's speaker or may record voices there."""
-    if not (gate.may(by, "own", voice) or gate.may(by, "voice.record", voice)):
+    if not (gate.has_permission(by, "own", voice) or gate.has_permission(by, "voice.record", voice)):
         raise Http404
 
 
 def for_whom(by: Viewer, voice: Voice) -> str:
     """Return the uuid of the speaker for whom the viewer acts; "" if that is the viewer or is not registered."""
     person = str(voice.speaker.uuid) if voice.speaker else ""
-    return "" if by.person == person or gate.may(by, "own", voice) else person
+    return "" if by.person == person or gate.has_permission(by, "own", voice) else person

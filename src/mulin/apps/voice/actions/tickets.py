@@ -24,8 +24,8 @@ from mulin.core.notifications import actions as notifications
 from mulin.core.places.models import Place
 from mulin.core.records import idempotency
 from mulin.core.records import search as search_index
-from mulin.core.records.sealed import seal
-from mulin.core.records.writing import Writer, writing
+from mulin.core.records.sealed import store_sealed_text
+from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
 
 LONGEST_NUMBER = 60
@@ -75,8 +75,8 @@ def record_ticket(
     """Record a hotline ticket as a waiting voice, without adding its caller to the residents' roll."""
     if not by.can("voice.record", community.path):
         raise Http404
-    with writing(by=by, now=now):
-        if (earlier := idempotency.claim(key, now=now)) is not None:
+    with write_to_register(by=by, now=now):
+        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Voice.objects.select_related("thread").get(thread__number=earlier)
         voice = intake.record(
             by=by,
@@ -93,11 +93,13 @@ def record_ticket(
             handed_at=ticket.handed_at,
             confidential=ticket.confidential,
         ).voice
-        idempotency.settle(key, voice.thread.number)
+        idempotency.store_form_token_result(key, voice.thread.number)
     return voice
 
 
-def _save_with_clock(writer: Writer, voice: Voice, held: MatterTransaction | None, was: datetime | None) -> None:
+def _save_with_clock(
+    writer: RegisterWriter, voice: Voice, held: MatterTransaction | None, was: datetime | None
+) -> None:
     """Save a voice and update its own or its matter's deadline to follow the hotline's."""
     limit = voice.hotline_limit
     if voice.state == Voice.State.WAITING:
@@ -111,11 +113,11 @@ def _save_with_clock(writer: Writer, voice: Voice, held: MatterTransaction | Non
 
 def correct_ticket(*, number: str, ticket: Ticket, by: Viewer, now: datetime) -> Voice:
     """Set or correct a voice's hotline ticket details; a new deadline requires a new reply."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         # The matter is locked before the voice, as in every other action.
         held = speakers.hold(writer, number)
         voice = take_voice(number)
-        gate.need(by, "matter.open", voice)
+        gate.require_permission(by, "matter.open", voice)
         refuse_gone(voice)
         checked = _check_ticket(ticket, now, voice)
         if ticket == Ticket(voice.ticket, voice.ticket_due_at, voice.handed_at, voice.confidential):
@@ -135,15 +137,15 @@ def correct_ticket(*, number: str, ticket: Ticket, by: Viewer, now: datetime) ->
         _save_with_clock(writer, voice, held, was)
         if concealing:
             speakers.mark_again([voice], writer)
-            search_index.refresh(search.VOICE, [voice.pk])
-            draft = notifications.Draft(number, None, voice.place_path, phone=bool(voice.speaker_phone))
-            notifications.readdress(draft, now=now)
+            search_index.refresh_search_index(search.VOICE, [voice.pk])
+            draft = notifications.Addressee(number, None, voice.place_path, phone=bool(voice.speaker_phone))
+            notifications.readdress_pending_notifications(draft, now=now)
     return voice
 
 
 def _take_ticket(number: str, by: Viewer) -> Voice:
     voice = take_voice(number)
-    gate.need(by, "matter.open", voice)
+    gate.require_permission(by, "matter.open", voice)
     if not voice.ticket or voice.state == Voice.State.MISTAKE:
         raise Refusal(_("%(number)s 不是热线工单。") % {"number": number})
     return voice
@@ -151,17 +153,19 @@ def _take_ticket(number: str, by: Viewer) -> Voice:
 
 def save_reply(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> Voice:
     """Save the worker's reply to a hotline ticket as sealed text; an empty one restores the generated draft."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         voice = _take_ticket(number, by)
-        if idempotency.claim(key, now=now) is None:
-            writer.add_entry(voice.thread, SAVED, {"text": seal(intake.clean_words(text))[1]} if text.strip() else {})
-            idempotency.settle(key, number)
+        if idempotency.claim_form_token(key, now=now) is None:
+            writer.add_entry(
+                voice.thread, SAVED, {"text": store_sealed_text(intake.clean_words(text))[1]} if text.strip() else {}
+            )
+            idempotency.store_form_token_result(key, number)
     return voice
 
 
 def mark_replied(*, number: str, by: Viewer, now: datetime, replied: bool = True) -> Voice:
     """Mark a ticket's reply as sent to the hotline, which lifts the hotline's deadline, or undo that."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         held = speakers.hold(writer, number)
         voice = _take_ticket(number, by)
         if replied != (voice.replied_at is not None):

@@ -21,10 +21,10 @@ from mulin.apps.voice.rules.state import Round
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind
-from mulin.core.records.locking import locked_or_404
+from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Thread
 from mulin.core.records.transaction import FoldedTransaction, action_transaction
-from mulin.core.records.writing import Line, Writer
+from mulin.core.records.writing import EntryData, RegisterWriter
 from mulin.core.refusals import Refusal
 
 
@@ -47,7 +47,7 @@ class MatterTransaction(FoldedTransaction[rules.Matter]):
     """A locked matter with its state; its rows follow the `new_entries` only in `save_and_notify`."""
 
     matter: Matter
-    new_entries: list[Line] = field(default_factory=list)
+    new_entries: list[EntryData] = field(default_factory=list)
     relayed: Mapping[str, Any] = field(default_factory=dict)  # who of a unit said so, where a worker writes for it
     saved_rounds: tuple[Round, ...] = field(init=False)
     saved_marks: dict[str, Mark] = field(init=False)
@@ -64,7 +64,7 @@ class MatterTransaction(FoldedTransaction[rules.Matter]):
         """Apply an entry that also says who `relayed` it."""
         return super().apply_entry(verb, {**payload, **self.relayed}, on_behalf_of=on_behalf_of)
 
-    def check_entry(self, entry: Line) -> rules.Matter:
+    def check_entry(self, entry: EntryData) -> rules.Matter:
         """Apply the matter's rules, and refuse a public text that names a speaker's door."""
         after = rules.step(self.state, entry)
         assert after is not None  # noqa: S101  a matter that was opened stays one
@@ -72,7 +72,7 @@ class MatterTransaction(FoldedTransaction[rules.Matter]):
             refuse_doors(entry.payload, Voice.objects.filter(links__matter=self.matter, links__undone_at=None))
         return after
 
-    def project_entry(self, entry: Line, _before: rules.Matter, /) -> None:
+    def project_entry(self, entry: EntryData, _before: rules.Matter, /) -> None:
         """Keep the entry for `save_and_notify`."""
         self.new_entries.append(entry)
 
@@ -88,9 +88,9 @@ class MatterTransaction(FoldedTransaction[rules.Matter]):
         return self.matter
 
 
-def lock_matter(writer: Writer, number: str) -> MatterTransaction:
+def lock_matter(writer: RegisterWriter, number: str) -> MatterTransaction:
     """Lock and fold a matter inside an open transaction, for the system's steps and actions on several rows."""
-    matter = locked_or_404(Matter, "thread", "holder", thread__number=number)
+    matter = lock_row_or_404(Matter, "thread", "holder", thread__number=number)
     state = rules.fold(writer.list_thread_entries(matter.thread))
     assert state is not None  # noqa: S101  the row exists only behind its `opened` entry
     return MatterTransaction(writer, state, matter)
@@ -102,7 +102,7 @@ def matter_transaction(
     """Lock a matter for somebody who has the permission on it; with None the caller checks who may act."""
     return action_transaction(
         lambda writer: lock_matter(writer, number),
-        None if permission is None else lambda held: gate.need(by, permission, held.matter),
+        None if permission is None else lambda held: gate.require_permission(by, permission, held.matter),
         by=by,
         now=now,
         key=key,

@@ -10,7 +10,7 @@ from mulin.apps.voice.actions.clocks import due_day
 from mulin.apps.voice.actions.transition import matter_transaction
 from mulin.apps.voice.models import Matter
 from mulin.core.gate import Viewer
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 STEER = "matter.steer"
 
@@ -19,7 +19,7 @@ def _write(verb: str, number: str, *, text: str, due: date | None, by: Viewer, n
     with matter_transaction(number, STEER, by=by, now=now, key=key) as transition:
         if transition.is_replay:
             return transition.matter
-        need(text.strip(), _("请写一句话，办的人和反映人都看得到。"))
+        require(text.strip(), _("请写一句话，办的人和反映人都看得到。"))
         holder = transition.matter.holder
         fact = {"text": text.strip(), "to": str(holder.uuid), "to_name": holder.name}
         transition.apply_entry(verb, fact | ({"due": due_day(due, now)} if due else {}))

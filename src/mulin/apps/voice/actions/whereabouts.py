@@ -19,9 +19,9 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.geometry import Point
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import COMMUNITIES, community_path, full_address
+from mulin.core.places.queries import COMMUNITIES, format_full_address, get_community_path
 from mulin.core.records import search as search_index
-from mulin.core.records.writing import writing
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
 LONGEST = 200  # characters
@@ -63,7 +63,7 @@ def written(text: str, *, home: Place, at_home: bool = False, door: str = "") ->
     if at_home:
         known = home if home.kind == Kind.DOOR else None
         return Where(" ".join(part for part in ("" if known else door, text) if part), known, for_unit=True)
-    known = spot_named(community_path(home.path), text) if text else None
+    known = spot_named(get_community_path(home.path), text) if text else None
     hers = known is not None and known.kind == Kind.DOOR and known == home  # nobody is told that she lives there
     return Where(text, None if hers else known, for_unit=True)
 
@@ -77,9 +77,9 @@ def forget_where(voice: Voice) -> None:
 
 def say_where(*, number: str, text: str, at_home: bool, by: Viewer, now: datetime) -> Voice:
     """Record the problem location that a speaker gave when asked, for the unit; the voice's words stay unchanged."""
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         voice = take_voice(number)
-        gate.need(by, "voice.record", voice)
+        gate.require_permission(by, "voice.record", voice)
         refuse_gone(voice)
         home = voice.speaker.place if voice.speaker and voice.place.kind != Kind.DOOR else voice.place
         where = written(text.strip(), home=home, at_home=at_home, door=voice.address)
@@ -90,7 +90,7 @@ def say_where(*, number: str, text: str, at_home: bool, by: Viewer, now: datetim
             setattr(voice, name, value)
         voice.save(update_fields=[*columns])
         writer.add_entry(voice.thread, "located", {}, on_behalf_of=for_whom(by, voice))
-        search_index.refresh(search.VOICE, [voice.pk])
+        search_index.refresh_search_index(search.VOICE, [voice.pk])
     return voice
 
 
@@ -99,10 +99,10 @@ def hand_to(*, number: str, community: Place, text: str, by: Viewer, now: dateti
 
     The speaker's address is kept as text, because the original door lies outside the new community.
     """
-    with writing(by=by, now=now) as writer:
+    with write_to_register(by=by, now=now) as writer:
         voice = take_voice(number)
-        gate.need(by, "matter.open", voice)
-        home = community_path(voice.place_path)
+        gate.require_permission(by, "matter.open", voice)
+        home = get_community_path(voice.place_path)
         if voice.state != Voice.State.WAITING:
             raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state})
         if community.path == home or community.kind not in COMMUNITIES:
@@ -110,13 +110,13 @@ def hand_to(*, number: str, community: Place, text: str, by: Viewer, now: dateti
         fact = {"from": home, "to": community.path, "to_name": community.name, "text": text.strip()}
         refuse_doors(fact, Voice.objects.filter(pk=voice.pk))
         if voice.place.path != home:
-            voice.address = voice.address or full_address(voice.place)[:200]
+            voice.address = voice.address or format_full_address(voice.place)[:200]
         if voice.spot is None or voice.spot.kind != Kind.DOOR or voice.spot != voice.place:  # not in her own home
             voice.spot = spot_named(community.path, voice.where) if voice.where else None
         voice.place, voice.place_path = community, community.path
         voice.save(update_fields=MOVED)
         writer.update_thread(voice.thread, place_path=community.path)
         line = writer.add_entry(voice.thread, "passed_on", fact)
-        search_index.refresh(search.VOICE, [voice.pk])
+        search_index.refresh_search_index(search.VOICE, [voice.pk])
         passing_on.of_voice(voice, line, writer)
     return voice

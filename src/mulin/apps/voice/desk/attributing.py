@@ -13,29 +13,29 @@ from mulin.apps.voice.actions import attributing
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.voices import own_page
 from mulin.core import gate
-from mulin.core.access.views.wrong_person import WhoForm, serve_correction
-from mulin.core.pages import Request, page
-from mulin.core.workbench import Action, Subject, serve_action
+from mulin.core.access.views.wrong_person import CorrectPersonForm, serve_wrong_person_page
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.workbench import Action, ActionSubject, serve_action
 
 
-class SpeakerForm(WhoForm):
+class SpeakerForm(CorrectPersonForm):
     """A form that names the real speaker and says whether somebody else holds the receipt."""
 
     slip_astray = forms.BooleanField(label=gettext_lazy("回执在别人手里，作废"), required=False)
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def who(request: Request, number: str) -> HttpResponse:
     """Show the form that attributes a voice to another speaker, with the consequences of doing so."""
     viewer, now = request.viewer, timezone.now()
     rows = Voice.objects.select_related("thread", "words", "place", "speaker__place", "speaker_group")
-    voice = gate.get(rows, viewer, "read", thread__number=number)
-    gate.need(viewer, "voice.record", voice)
+    voice = gate.get_visible_or_404(rows, viewer, "read", thread__number=number)
+    gate.require_permission(viewer, "voice.record", voice)
     judged = attributing.still_counts(own_page(voice, now=now).judged, voice, attributing.ASKED)
     name = getattr(voice.speaker_group, "name", voice.listed_name) or _("匿名")
-    return serve_correction(
+    return serve_wrong_person_page(
         request,
-        Subject(title=number, url=reverse("voice:voice_desk", args=[number])),
+        ActionSubject(title=number, url=reverse("voice:voice_desk", args=[number])),
         _("更正反映人"),
         what=voice.words.text,
         was=f"{name} · {voice.speaker.place.title}" if voice.speaker else name,
@@ -52,11 +52,13 @@ def who(request: Request, number: str) -> HttpResponse:
     )
 
 
-@page(verb="voice.judge", post=True)
+@declare_page_access(verb="voice.judge", post=True)
 def judged_by_another(request: Request, number: str) -> HttpResponse:
     """Ask for confirmation, then remove an evaluation given by somebody other than the speaker."""
     viewer = request.viewer
-    gate.need(viewer, "voice.judge", gate.get(Voice.objects.all(), viewer, "read", thread__number=number))
+    gate.require_permission(
+        viewer, "voice.judge", gate.get_visible_or_404(Voice.objects.all(), viewer, "read", thread__number=number)
+    )
     action = Action(
         _("删除回访"),
         lambda _form: attributing.judged_by_another(number=number, by=viewer, now=timezone.now()),
@@ -64,5 +66,5 @@ def judged_by_another(request: Request, number: str) -> HttpResponse:
         success=_("已删除，请再问本人。"),
         button=_("不是本人说的，删除"),
     )
-    subject = Subject(title=_("回访"), number=number, url=reverse("voice:judge_desk", args=[number]))
+    subject = ActionSubject(title=_("回访"), number=number, url=reverse("voice:judge_desk", args=[number]))
     return serve_action(request, subject, action)

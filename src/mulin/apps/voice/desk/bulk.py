@@ -14,11 +14,11 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions.many import for_each
 from mulin.apps.voice.queries.voices import A_RUN
 from mulin.core.exports import Disclosure
-from mulin.core.language import in_english
+from mulin.core.language import is_english_active
 from mulin.core.pages import Request
-from mulin.core.pdf_response import as_pdf
-from mulin.core.places.queries import community_title, duty_phone, street
-from mulin.core.records.days import local_day
+from mulin.core.pdf_response import render_pdf_response
+from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_title
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action
 from mulin.engines import typeset
 
@@ -53,15 +53,15 @@ def print_list(
     title: str, columns: dict[str, int], rows: Sequence[Any], lines: list[list[str]], discloses: Disclosure
 ) -> HttpResponse:
     """Return the ticked rows as a PDF; `columns` maps each heading to its share of the width."""
-    whole, homes = street(), {community_title(row.place_path) for row in rows}
+    whole, homes = find_subdistrict(), {get_community_title(row.place_path) for row in rows}
     piece = typeset.ListSheet(
         title=title,
         community=homes.pop() if len(homes) == 1 else whole.title if whole else "",
-        phone=duty_phone(whole),
-        day=local_day(timezone.now()),
+        phone=choose_duty_phone(whole),
+        day=to_local_date(timezone.now()),
         columns=[typeset.Column(name, share) for name, share in columns.items()],
         rows=lines,
         lying=True,
-        english=in_english(),
+        english=is_english_active(),
     )
-    return as_pdf("list", piece, file="ticked", discloses=discloses)
+    return render_pdf_response("list", piece, file="ticked", discloses=discloses)

@@ -20,18 +20,18 @@ from mulin.apps.voice.queries.disclosures import disclosed_by
 from mulin.apps.voice.queries.ringing import in_turn, judged_today, to_ring
 from mulin.apps.voice.table import call_table
 from mulin.core.gate import Viewer
-from mulin.core.language import deadline
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import community_title
+from mulin.core.language import format_deadline
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import get_community_title
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,
     Column,
     Export,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
-    match_any,
+    build_any_choice_filter,
     serve_list,
 )
 
@@ -39,7 +39,7 @@ A_DAY = 100  # follow-ups of today, and requests of units, that the page shows
 
 
 def _build_speaker(voice: Any) -> Cell:
-    names = dict.fromkeys((community_title(voice.place_path), voice.place.title))
+    names = dict.fromkeys((get_community_title(voice.place_path), voice.place.title))
     return Cell(voice.speaker_label, note=" · ".join(names))
 
 
@@ -50,8 +50,8 @@ def _build_tries(voice: Any) -> Cell:
     if voice.declined_at:
         return Cell(text, tags=((_("本人不想评"), ""),))
     if voice.ring_at:
-        return Cell(text, tags=((_("%(when)s 再打") % {"when": deadline(voice.ring_at)}, "gold"),))
-    return Cell(text, note=_("%(when)s 没人接") % {"when": deadline(voice.rung_at)} if voice.rung_at else "")
+        return Cell(text, tags=((_("%(when)s 再打") % {"when": format_deadline(voice.ring_at)}, "gold"),))
+    return Cell(text, note=_("%(when)s 没人接") % {"when": format_deadline(voice.rung_at)} if voice.rung_at else "")
 
 
 def _build_columns(viewer: Viewer, now: datetime) -> list[Column]:
@@ -77,7 +77,7 @@ def _build_columns(viewer: Viewer, now: datetime) -> list[Column]:
     ]
 
 
-@page(verb="voice.judge")
+@declare_page_access(verb="voice.judge")
 def call_list(request: Request) -> HttpResponse:
     """List the speakers who may evaluate now, then units' call requests and the evaluations recorded today."""
     viewer, now = request.viewer, timezone.now()
@@ -93,14 +93,14 @@ def call_list(request: Request) -> HttpResponse:
         subtitle=_("单位办结以后，问反映人是否解决"),
         rows=rows.select_related("speaker_group", "spoken_by"),
         columns=_build_columns(viewer, now),
-        views=[ListView(_("待回访")), *(ListView(tries[name][0], f"?tried={name}") for name in ("none", "later"))],
+        views=[ListTab(_("待回访")), *(ListTab(tries[name][0], f"?tried={name}") for name in ("none", "later"))],
         filters=[
             SearchFilter(_("姓名、事项或编号"), ["speaker__name", "open_name", "about", "thread__number"]),
             ChoiceFilter(
                 "tried",
                 _("拨打情况"),
                 [(name, label) for name, (label, _condition) in tries.items()],
-                apply=match_any(lambda name: tries[name][1]),
+                apply=build_any_choice_filter(lambda name: tries[name][1]),
             ),
             build_place_filter(request, "voice.judge"),
         ],

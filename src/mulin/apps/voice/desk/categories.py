@@ -20,18 +20,18 @@ from mulin.apps.voice.forms.rules import CategoryForm, NewCategoryForm
 from mulin.apps.voice.models import Category, Decision, Learnt
 from mulin.apps.voice.queries import categories
 from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
-from mulin.core.submit import press
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
+from mulin.core.submit import refusal_as_message
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Cell,
     Column,
     Export,
     Link,
     Listing,
     SearchFilter,
-    Subject,
     serve_action,
     serve_list,
 )
@@ -66,7 +66,7 @@ def _pairs(table: dict[tuple[str, str], int]) -> list[tuple[str, str, int]]:
     return [(categories.name(truth), categories.name(said), n) for n, (truth, said) in wrong[:PAIRS]]
 
 
-@page(verb="office.see")
+@declare_page_access(verb="office.see")
 def overview(request: Request) -> HttpResponse:
     """Show the categories with their suggestion accuracy, recent corrections and classifier versions."""
     viewer, now = request.viewer, timezone.now()
@@ -79,7 +79,7 @@ def overview(request: Request) -> HttpResponse:
     listing = Listing(
         title=_("事项类别"),
         subtitle=_("受理时按原话提示三个类别，由社工选定"),
-        rows=_lines(categories.on(local_day(now)), table),
+        rows=_lines(categories.on(to_local_date(now)), table),
         columns=[
             Column(
                 gettext_lazy("类别"),
@@ -113,16 +113,16 @@ def overview(request: Request) -> HttpResponse:
     return serve_list(request, listing, "voice/categories.html", context)
 
 
-@page(verb=GO_BACK, get=False, post=True)
+@declare_page_access(verb=GO_BACK, get=False, post=True)
 def go_back(request: Request, version: int) -> HttpResponse:
     """Activate another trained version of the category classifier."""
-    with press(request):
+    with refusal_as_message(request):
         row = use(version=version, by=request.viewer, now=timezone.now())
         messages.success(request, _("现在用第 %(version)s 版。") % {"version": row.version})
     return redirect("voice:categories")
 
 
-@page(verb=EDIT, post=True)
+@declare_page_access(verb=EDIT, post=True)
 def edit(request: Request, code: str = "") -> HttpResponse:
     """Show and save the form that creates a category or rewords one from today on."""
     now = timezone.now()
@@ -145,4 +145,4 @@ def edit(request: Request, code: str = "") -> HttpResponse:
         success="",
         button=_("保存"),
     )
-    return serve_action(request, Subject(title=_("事项类别"), url=reverse("voice:categories")), action)
+    return serve_action(request, ActionSubject(title=_("事项类别"), url=reverse("voice:categories")), action)

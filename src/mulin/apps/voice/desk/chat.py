@@ -24,18 +24,18 @@ from mulin.apps.voice.models import Channel, Voice
 from mulin.core import gate
 from mulin.core.fields import MomentField
 from mulin.core.gate import Viewer
-from mulin.core.language import local
-from mulin.core.pages import Request, page
+from mulin.core.language import to_local_time
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people import which
 from mulin.core.people.models import Person
-from mulin.core.people.pasted_lines import match_parties
-from mulin.core.people.queries import candidate
+from mulin.core.people.pasted_lines import match_signups_to_residents
+from mulin.core.people.queries import build_namesake
 from mulin.core.places.models import Place
-from mulin.core.records.writing import writing
-from mulin.core.refusals import need
-from mulin.core.typed.chats import Message, read_chat
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import require
+from mulin.core.typed.chats import ChatMessage, parse_chat_messages
 from mulin.core.typed.parties import read_party
-from mulin.core.workbench import Action, Subject, serve_action
+from mulin.core.workbench import Action, ActionSubject, serve_action
 from mulin.core.workbench.action_pages import render_action
 from mulin.core.workbench.pasting import PasteForm
 
@@ -46,14 +46,14 @@ TITLE = gettext_lazy("粘贴群聊")
 class Row:
     """A pasted chat message with its form fields; `recorded_as` is its voice number from an earlier paste."""
 
-    message: Message
+    message: ChatMessage
     source_key: str
     candidates: tuple[Person, ...]
     fields: dict[str, forms.BoundField]
     recorded_as: str = ""
 
 
-def _build_source_key(message: Message) -> str:
+def _build_source_key(message: ChatMessage) -> str:
     return (
         "group:" + salted_hmac("chat message", f"{message.name}\n{message.words}", algorithm="sha256").hexdigest()[:32]
     )
@@ -77,11 +77,13 @@ class ChatForm(PasteForm):
         self.fields["community"].queryset = own_communities(viewer)  # type: ignore[attr-defined]
         self.fields["text"].label = _("群里的消息")
         self.fields["text"].help_text = _("在微信里多选、复制，整段贴进来。下一步勾出哪几条是诉求，其余的不保存。")
-        said = read_chat(self.pasted, local(now))
+        said = parse_chat_messages(self.pasted, to_local_time(now))
         within = str((self.data or self.initial).get("community", "")).replace("\x00", "")
-        matches = match_parties([read_party(message.name) for message in said], within, viewer) if said else []
+        matches = (
+            match_signups_to_residents([read_party(message.name) for message in said], within, viewer) if said else []
+        )
         keys = [_build_source_key(message) for message in said]
-        earlier = gate.visible(Voice.objects.filter(source_key__in=keys), viewer, "read")
+        earlier = gate.filter_visible(Voice.objects.filter(source_key__in=keys), viewer, "read")
         numbers = dict(earlier.order_by("pk").values_list("source_key", "thread__number"))
         self.rows = [
             Row(message, key, match.candidates, {}, numbers.get(key, ""))
@@ -101,7 +103,7 @@ class ChatForm(PasteForm):
         yield "name", forms.CharField(label=_("群昵称"), initial=message.name, max_length=120, required=False)
         yield "at", MomentField(label=_("时间"), initial=message.at, required=False)
         if row.candidates:  # anybody can take any nickname, so no resident is preselected
-            people = [(str(one.uuid), which.said(candidate(one))) for one in row.candidates]
+            people = [(str(one.uuid), which.describe_namesake(build_namesake(one))) for one in row.candidates]
             yield (
                 "person",
                 forms.ChoiceField(label=_("对应的居民"), choices=[("", _("只记群昵称")), *people], required=False),
@@ -125,9 +127,9 @@ class ChatForm(PasteForm):
 def _record_reports(form: ChatForm, by: Viewer, now: datetime) -> list[str]:
     """Record all ticked chat messages as voices, or none, and return their numbers."""
     data, numbers, reports = form.cleaned_data, [], form.list_reports()
-    need(reports, _("还没有勾选。请勾出要登记的消息。"))
+    require(reports, _("还没有勾选。请勾出要登记的消息。"))
     screenshots = photos.sent(data)
-    with writing(by=by, now=now):
+    with write_to_register(by=by, now=now):
         for at, rows in enumerate(reports):
             first = rows[0]
             person = next((one for one in first.candidates if str(one.uuid) == form.get_value(first, "person")), None)
@@ -149,11 +151,11 @@ def _record_reports(form: ChatForm, by: Viewer, now: datetime) -> list[str]:
     return numbers
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def paste_chat(request: Request) -> HttpResponse:
     """Let a worker paste a group chat, tick messages and record them as voices, then return to the intake page."""
     by, now = request.viewer, timezone.now()
-    subject = Subject(title=_("登记诉求"), url=reverse("voice:intake"))
+    subject = ActionSubject(title=_("登记诉求"), url=reverse("voice:intake"))
 
     def build_form(*sent: Any, **more: Any) -> ChatForm:
         return ChatForm(*sent, viewer=by, now=now, **more)

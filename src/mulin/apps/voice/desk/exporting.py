@@ -19,11 +19,11 @@ from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.facts import all_facts, table
 from mulin.apps.voice.table import matter_table, promise_table
 from mulin.core import gate
-from mulin.core.csv_export import csv_lines
-from mulin.core.exports import NOBODY, as_download
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
-from mulin.core.saving import saved
+from mulin.core.csv_export import stream_csv
+from mulin.core.exports import NOBODY, mark_as_download
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
+from mulin.core.saving import build_spreadsheet_response
 from mulin.core.workbench import Export
 from mulin.core.workbench.filters import FilterForm
 
@@ -38,28 +38,28 @@ def as_json(rows: Iterator[dict[str, object]]) -> Iterator[bytes]:
     yield b"\n]\n"
 
 
-@page(verb="voice.read")
+@declare_page_access(verb="voice.read")
 def matter_file(request: Request, form: str) -> HttpResponse:
     """Stream the whole filtered list of matters, unpaginated, as CSV or JSON."""
     now = timezone.now()
     viewer = request.viewer
     rows = FilterForm(request.GET, build_matter_filters(request, now)).filter_rows(list_staff_matters(request, now))
-    found = all_facts(gate.visible(cast("QuerySet[Matter]", rows), viewer, "export"))
-    lines = csv_lines(table(found)) if form == "csv" else as_json(found)
+    found = all_facts(gate.filter_visible(cast("QuerySet[Matter]", rows), viewer, "export"))
+    lines = stream_csv(table(found)) if form == "csv" else as_json(found)
     kind = "text/csv" if form == "csv" else "application/json"
     response = StreamingHttpResponse(lines, content_type=f"{kind}; charset=utf-8")
-    as_download(response, f"matters-{local_day(now)}.{form}", discloses=NOBODY)
+    mark_as_download(response, f"matters-{to_local_date(now)}.{form}", discloses=NOBODY)
     return cast("HttpResponse", response)
 
 
 def matters_saved(request: Request, title: str | Promise, rows: QuerySet[Matter]) -> HttpResponse | None:
     """Return a spreadsheet of the listed matters, or of their commitments, if the URL asks for one."""
     if request.GET.get("list") == "promises":
-        return saved(request, "承诺", lambda: promise_table(rows), discloses=NOBODY)
-    return saved(request, title, lambda: matter_table(rows), discloses=NOBODY)
+        return build_spreadsheet_response(request, "承诺", lambda: promise_table(rows), discloses=NOBODY)
+    return build_spreadsheet_response(request, title, lambda: matter_table(rows), discloses=NOBODY)
 
 
 def build_matter_export(request: Request, rows: QuerySet[Matter]) -> Export:
     """Build the export of a list of matters; with `?list=promises` it exports their commitments."""
     table = promise_table if request.GET.get("list") == "promises" else matter_table
-    return Export(NOBODY, table, gate.visible(rows, request.viewer, "export"))
+    return Export(NOBODY, table, gate.filter_visible(rows, request.viewer, "export"))

@@ -19,19 +19,19 @@ from mulin.apps.voice.queries.staff import list_followable
 from mulin.apps.voice.queries.voices import own_page
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
-from mulin.core.submit import press
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.submit import refusal_as_message
 from mulin.core.workbench import Action, serve_action
 
 
 def _voice(viewer: Viewer, number: str) -> Voice:
     rows = Voice.objects.select_related("thread", "words", "place", "speaker", "speaker_group")
-    voice = gate.get(rows, viewer, "read", thread__number=number)
-    gate.need(viewer, "voice.record", voice)
+    voice = gate.get_visible_or_404(rows, viewer, "read", thread__number=number)
+    gate.require_permission(viewer, "voice.record", voice)
     return voice
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def hers(request: Request, number: str) -> HttpResponse:
     """Show a voice with its status, and the form for acting on it at its speaker's request."""
     viewer = request.viewer
@@ -60,18 +60,18 @@ def hers(request: Request, number: str) -> HttpResponse:
     return serve_action(request, replace(record, facts="voice/hers.html"), action)
 
 
-@page(verb="voice.record", get=False, post=True)
+@declare_page_access(verb="voice.record", get=False, post=True)
 def known(request: Request, number: str) -> HttpResponse:
     """Record that a worker met or called a speaker, who may then evaluate the matter and not only follow it."""
     viewer = request.viewer
     _voice(viewer, number)
-    with press(request):
+    with refusal_as_message(request):
         speakers.recognise(number=number, by=viewer, now=timezone.now())
         messages.success(request, _("已保存，办结以后也回访这位居民。"))
     return redirect("voice:hers", number=number)
 
 
-@page(verb="voice.record", get=False, post=True)
+@declare_page_access(verb="voice.record", get=False, post=True)
 def her_sheet(request: Request, number: str) -> HttpResponse:
     """Return a PDF paper form, with the voice's number printed on it, for the speaker to take home."""
     viewer = request.viewer

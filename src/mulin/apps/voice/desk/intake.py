@@ -30,28 +30,28 @@ from mulin.core import gate
 from mulin.core.exports import render_printout
 from mulin.core.fields import TokenForm
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
-from mulin.core.places.actions import door
+from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Place
-from mulin.core.places.queries import communities, community_path
-from mulin.core.records.days import ZONE, local_day
+from mulin.core.places.queries import get_community_path, list_communities
+from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import Refusal
-from mulin.core.submit import submit
-from mulin.core.workbench import Action, Subject, serve_action
-from mulin.core.workbench.action_pages import requested_action
+from mulin.core.submit import refusal_as_form_error
+from mulin.core.workbench import Action, ActionSubject, serve_action
+from mulin.core.workbench.action_pages import get_requested_action
 
 ROWS = 50
 
 
 def own_communities(viewer: Viewer) -> Any:
     """Return the communities in which the viewer may record voices."""
-    return communities().filter(viewer.build_scope_filter("voice.record", "path"))
+    return list_communities().filter(viewer.build_scope_filter("voice.record", "path"))
 
 
 def _heard(form: LineForm, now: datetime) -> datetime:
     day = form.cleaned_data["heard_on"]
-    return now if day == local_day(now) else datetime.combine(day, time(12), tzinfo=ZONE)
+    return now if day == to_local_date(now) else datetime.combine(day, time(12), tzinfo=ZONE)
 
 
 def _typed_wrong(viewer: Viewer, number: str) -> Voice | None:
@@ -62,14 +62,14 @@ def _typed_wrong(viewer: Viewer, number: str) -> Voice | None:
 
 
 def _door_of(voice: Voice) -> str:
-    return "" if voice.place_path == community_path(voice.place_path) else voice.place.title
+    return "" if voice.place_path == get_community_path(voice.place_path) else voice.place.title
 
 
 def _as_typed(voice: Voice) -> dict[str, Any]:
     """Return the intake form's initial values as they were typed for a voice."""
     return {
-        "community": community_path(voice.place_path),
-        "heard_on": local_day(voice.heard_at),
+        "community": get_community_path(voice.place_path),
+        "heard_on": to_local_date(voice.heard_at),
         "channel": voice.channel,
         "door": _door_of(voice),
         "name": getattr(voice.spoken_by or voice.speaker or voice.speaker_group, "name", voice.speaker_name),
@@ -87,8 +87,8 @@ def _prefill_speaker(request: Request) -> dict[str, Any]:
         wanted = uuid.UUID(request.GET.get("person", ""))
     except ValueError:
         return {}
-    person = gate.get(Person.objects.select_related("place"), request.viewer, "read", uuid=wanted)
-    home = community_path(person.place_path)
+    person = gate.get_visible_or_404(Person.objects.select_related("place"), request.viewer, "read", uuid=wanted)
+    home = get_community_path(person.place_path)
     door_title = "" if person.place_path == home else person.place.title
     return {"community": home, "door": door_title, "name": person.name, "person": str(person.uuid)}
 
@@ -105,11 +105,11 @@ def save(
     """
     data = form.cleaned_data
     place: Place = data["community"]
-    with submit(form, "door") as tried:
+    with refusal_as_form_error(form, "door") as tried:
         if wrong and _door_of(wrong) == data["door"] and wrong.place_path.startswith(place.path):
             place = wrong.place
         elif data["door"].strip():
-            place = door(community=place, text=data["door"], by=viewer, now=now)
+            place = get_or_create_door(community=place, text=data["door"], by=viewer, now=now)
     if tried.refusal:
         return None
 
@@ -129,7 +129,7 @@ def save(
             key=data["key"],
         )
 
-    with submit(form, "words"):
+    with refusal_as_form_error(form, "words"):
         slip = retype(number=wrong.thread.number, record=record, by=viewer, now=now) if wrong else record()
         return slip.voice
     return None
@@ -147,7 +147,7 @@ def _line(request: Request, stack: uuid.UUID | None) -> HttpResponse:
         voices.stack_of(viewer, stack)
         if stack
         else voices.typed(viewer)
-        .filter(stack__isnull=True, recorded_at__gte=datetime.combine(local_day(now), time(), ZONE))
+        .filter(stack__isnull=True, recorded_at__gte=datetime.combine(to_local_date(now), time(), ZONE))
         .select_related("thread", "words", "place", "speaker", "speaker_group", "spoken_by")
         .order_by("-pk")
     )
@@ -155,8 +155,8 @@ def _line(request: Request, stack: uuid.UUID | None) -> HttpResponse:
     shown = pages.get_page(request.GET.get("page"))
     last = shown[0] if shown.number == 1 and pages.count else rows.first()
     sticky = {
-        "community": community_path(last.place_path) if last else _first_path(viewer),
-        "heard_on": local_day(last.heard_at) if last else local_day(now),
+        "community": get_community_path(last.place_path) if last else _first_path(viewer),
+        "heard_on": to_local_date(last.heard_at) if last else to_local_date(now),
         "channel": last.channel if last else (Channel.PAPER if stack else Channel.COUNTER),
     }
     sticky |= _prefill_speaker(request)
@@ -197,13 +197,13 @@ def _line(request: Request, stack: uuid.UUID | None) -> HttpResponse:
     return render(request, "voice/line.html", context, status=status)
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def line(request: Request) -> HttpResponse:
     """Show and process the form for recording voices one at a time at the counter."""
     return _line(request, None)
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def new_stack(request: Request) -> HttpResponse:
     """Redirect to a new, empty batch for typing in paper notes."""
     if request.method == "POST":
@@ -211,10 +211,10 @@ def new_stack(request: Request) -> HttpResponse:
     return redirect("voice:intake")
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def stack(request: Request, stack: uuid.UUID) -> HttpResponse:
     """Show and process the intake form for a batch of paper notes, or reprint the batch's receipts."""
-    return _serve_reprint(request, stack) if requested_action(request) == "reprint" else _line(request, stack)
+    return _serve_reprint(request, stack) if get_requested_action(request) == "reprint" else _line(request, stack)
 
 
 class ReprintForm(TokenForm):
@@ -241,10 +241,10 @@ def _serve_reprint(request: Request, stack: uuid.UUID) -> HttpResponse:
 
     note = _("已经发到居民手里的回执也都不能用了，要一张一张换。不能撤回。")
     action = Action(_("整叠重印（先前印的作废）"), run, ReprintForm, note=note, success="")
-    return serve_action(request, Subject(title=_("批量录入纸条"), url=request.path), action, "reprint")
+    return serve_action(request, ActionSubject(title=_("批量录入纸条"), url=request.path), action, "reprint")
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def print_run(request: Request) -> HttpResponse:
     """Issue and print receipts for a batch or for the given numbers; only a POST creates the secrets."""
     viewer = request.viewer
@@ -289,7 +289,7 @@ def print_run(request: Request) -> HttpResponse:
     )
 
 
-@page(verb="voice.record", get=False, post=True)
+@declare_page_access(verb="voice.record", get=False, post=True)
 def typing(request: Request) -> HttpResponse:
     """Render the intake page's fragment of items similar to the text being typed, which is not stored."""
     viewer = request.viewer

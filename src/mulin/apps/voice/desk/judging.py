@@ -26,12 +26,12 @@ from mulin.apps.voice.queries.timeline import story
 from mulin.apps.voice.queries.voices import own_page
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
-from mulin.core.access.actions import look
-from mulin.core.pages import Request, page
+from mulin.core.access.actions import log_access
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people import queries as people
 from mulin.core.people.models import Purpose
-from mulin.core.submit import status, submit
-from mulin.core.workbench import Action, Subject, serve_action
+from mulin.core.submit import get_form_status_code, refusal_as_form_error
+from mulin.core.workbench import Action, ActionSubject, serve_action
 
 IN_TURN = "next"  # as `back`: she rings one after the other
 
@@ -39,7 +39,9 @@ IN_TURN = "next"  # as `back`: she rings one after the other
 def _not_to_ring(voice: Voice) -> str:
     """Return why a speaker's phone number is withheld, or "" if the speaker may be called."""
     number = voice.thread.number
-    if voice.speaker and people.took_back(voice.speaker, Purpose.CONTACT, now=timezone.now(), subject=number):
+    if voice.speaker and people.has_withdrawn_consent(
+        voice.speaker, Purpose.CONTACT, now=timezone.now(), subject=number
+    ):
         return _("本人收回了用电话联系的同意，请上门，或者等本人来。")
     if (spoke := registered_as([voice])[voice.pk]) and all(one.left_on for one in spoke):
         return _("登记上这位已经不在这里住了，不用打。登记错了，请到居民页面改回来。")
@@ -69,20 +71,20 @@ def _left_the_list(request: Request, number: str) -> HttpResponse:
     return _on(request)
 
 
-@page(verb="voice.judge", post=True)
+@declare_page_access(verb="voice.judge", post=True)
 def judge_for_her(request: Request, number: str) -> HttpResponse:
     """Record a speaker's evaluation or a failed call; neither the unit nor the voice's recorder may evaluate."""
     viewer = request.viewer
     rows = Voice.objects.select_related("thread", "words", "place", "speaker__place")
-    voice = gate.visible(rows, viewer, "read").filter(thread__number=number).first()
+    voice = gate.filter_visible(rows, viewer, "read").filter(thread__number=number).first()
     if voice is None:
         return _left_the_list(request, number)
-    gate.need(viewer, "voice.judge", voice)
+    gate.require_permission(viewer, "voice.judge", voice)
     now = timezone.now()
     missed = "rung" in request.POST
     rung = RungForm(request.POST if missed else None, prefix="rung")
     if rung.is_valid():
-        with submit(rung):
+        with refusal_as_form_error(rung):
             note_try(voice=voice, declined=request.POST["rung"] == "declined", by=viewer, now=now, **rung.cleaned_data)
             said = _("本人不想评") if request.POST["rung"] == "declined" else _("没人接，或者以后再打")
             messages.success(request, _("已保存：%(what)s") % {"what": f"{number} {said}"})
@@ -90,7 +92,7 @@ def judge_for_her(request: Request, number: str) -> HttpResponse:
     form = JudgeForHerForm() if missed else JudgeForHerForm(request.POST or None, request.FILES or None)
     if form.is_valid():
         data = form.cleaned_data
-        with submit(form, files="photos"):
+        with refusal_as_form_error(form, files="photos"):
             judging_actions.judge(
                 voice=number,
                 heard=data["heard"] == "yes",
@@ -106,7 +108,9 @@ def judge_for_her(request: Request, number: str) -> HttpResponse:
             )
             messages.success(request, f"{number} " + _("回访已登记。"))
             return _on(request)
-    return render(request, "voice/judge_desk.html", _questions(request, voice, form, rung), status=status(request))
+    return render(
+        request, "voice/judge_desk.html", _questions(request, voice, form, rung), status=get_form_status_code(request)
+    )
 
 
 def _questions(request: Request, voice: Voice, form: JudgeForHerForm, rung: RungForm) -> dict[str, object]:
@@ -129,20 +133,20 @@ def _questions(request: Request, voice: Voice, form: JudgeForHerForm, rung: Rung
     }
 
 
-@page(verb="voice.judge", get=False, post=True)
+@declare_page_access(verb="voice.judge", get=False, post=True)
 def phone(request: Request, number: str) -> HttpResponse:
     """Show a speaker's phone number and log the access, with viewer and purpose, for the person concerned."""
     viewer = request.viewer
     rows = Voice.objects.select_related("thread", "place", "speaker")
-    voice = gate.visible(rows, viewer, "read").filter(thread__number=number).first()
+    voice = gate.filter_visible(rows, viewer, "read").filter(thread__number=number).first()
     if voice is None:
         return _left_the_list(request, number)
-    gate.need(viewer, "voice.judge", voice)
+    gate.require_permission(viewer, "voice.judge", voice)
     if why := _not_to_ring(voice):
         messages.warning(request, f"{number} {why}")
         return _on(request)
     subject = voice.speaker.uuid if voice.speaker else voice.uuid
-    with look(subjects=[subject], field="phone", purpose=number, by=viewer, now=timezone.now()):
+    with log_access(subjects=[subject], field="phone", purpose=number, by=viewer, now=timezone.now()):
         digits = voice.telephone
     wanted = request.POST.get("call", "")
     if wanted.isascii() and wanted.isdigit() and (call := voices.calls(viewer).filter(pk=wanted).first()):
@@ -188,13 +192,13 @@ def _build_call_action(request: Request, call: CallRequest) -> Action:
     return sentences.with_sentences(request, action)
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def call_done(request: Request, pk: int) -> HttpResponse:
     """Show and save the form for the outcome of calling a speaker at a unit's request."""
     call = voices.calls(request.viewer).filter(pk=pk).first()
     if call is None:
         raise Http404
-    subject = Subject(
+    subject = ActionSubject(
         title=_("回访"),
         url=reverse("voice:calls"),
         number=call.matter.thread.number,

@@ -20,8 +20,8 @@ from mulin.core.groups.models import Group
 from mulin.core.pages import Request
 from mulin.core.places import list_filters
 from mulin.core.places.grid_filters import GridListing
-from mulin.core.places.queries import asked_place, places_for
-from mulin.core.workbench import ChoiceFilter, DateFilter, SearchFilter, match_any
+from mulin.core.places.queries import clean_public_place_path, list_permitted_places
+from mulin.core.workbench import ChoiceFilter, DateFilter, SearchFilter, build_any_choice_filter
 from mulin.core.workbench.columns import Rows
 from mulin.core.workbench.filters import Filter
 
@@ -38,8 +38,8 @@ class CompletionFilter(DateFilter):
 
 def build_place_filter(request: Request, verb: str = "voice.read") -> ChoiceFilter:
     """Build a place filter offering the viewer's communities, if several, and any place named in the URL."""
-    asked = {asked_place(path) for path in request.GET.getlist("place")}
-    places = list(places_for(request.viewer, verb))
+    asked = {clean_public_place_path(path) for path in request.GET.getlist("place")}
+    places = list(list_permitted_places(request.viewer, verb))
     several = len(places) > 1
     return list_filters.build_place_filter(one for one in places if one.path in asked or (several and one.parent_id))
 
@@ -57,7 +57,7 @@ def _list_units(request: Request) -> list[tuple[object, str]]:
 
 def build_state_filter(request: Request, match: Callable[[str], Q]) -> ChoiceFilter:
     linked = {name: label for name, label in conditions.LINKED_STATES.items() if name in request.GET.getlist("state")}
-    return ChoiceFilter("state", _("状态"), (conditions.STATES | linked).items(), apply=match_any(match))
+    return ChoiceFilter("state", _("状态"), (conditions.STATES | linked).items(), apply=build_any_choice_filter(match))
 
 
 def build_category_filter(request: Request) -> ChoiceFilter:
@@ -88,7 +88,7 @@ def build_matter_filters(request: Request, now: datetime, grids: GridListing | N
     """Build the filters of the staff list of matters; end-date filters are left out for running matters."""
     viewer = request.viewer
     sources = [(conditions.HOTLINE, _("热线工单")), *((one.value, str(one.label)) for one in Channel)]
-    flagged = match_any(lambda flag: conditions.match_flag(flag, viewer, now))
+    flagged = build_any_choice_filter(lambda flag: conditions.match_flag(flag, viewer, now))
     ends = [
         CompletionFilter(_("办结日期"), "", first="done_from", last="done_to"),
         DateFilter(_("结案日期"), "closed_at__date", first="closed_from", last="closed_to"),
@@ -99,7 +99,7 @@ def build_matter_filters(request: Request, now: datetime, grids: GridListing | N
         ChoiceFilter("flag", _("标记"), conditions.FLAGS.items(), apply=flagged),
         ChoiceFilter("unit", _("承办单位"), _list_units(request), lookup="holder__uuid"),
         build_category_filter(request),
-        ChoiceFilter("source", _("来源"), sources, apply=match_any(conditions.match_source)),
+        ChoiceFilter("source", _("来源"), sources, apply=build_any_choice_filter(conditions.match_source)),
         build_place_filter(request),
         (grids or GridListing(request, "voice.read")).build_filter(),
         DateFilter(_("受理日期"), "opened_at__date"),

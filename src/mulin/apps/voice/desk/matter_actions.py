@@ -26,10 +26,10 @@ from mulin.apps.voice.rules.accepting import HANDING
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.apps.voice.rules.state import ANSWERING
 from mulin.core import gate
-from mulin.core.language import deadline
+from mulin.core.language import format_deadline
 from mulin.core.pages import Request
-from mulin.core.records.numbering import parse
-from mulin.core.submit import press
+from mulin.core.records.numbering import parse_register_number
+from mulin.core.submit import refusal_as_message
 from mulin.core.workbench import Action
 
 WORDY = ("reply", "report", "decline", "explain")  # saved replies are offered for these
@@ -61,9 +61,9 @@ class MatterActions:
         )
         actions: Actions = {}
         for verb, build_group in groups:
-            if gate.may(self.viewer, verb, self.matter):
+            if gate.has_permission(self.viewer, verb, self.matter):
                 actions |= build_group()
-        if "accept" in actions or gate.may(self.viewer, "take", self.matter):
+        if "accept" in actions or gate.has_permission(self.viewer, "take", self.matter):
             actions["take"] = self._build_handover_answer_action()
         return {name: self._add_shared_behaviour(name, action) for name, action in actions.items()}
 
@@ -73,11 +73,13 @@ class MatterActions:
         def run(form: Any) -> str:
             action.run(form)
             standing = by_number(self.call["number"])
-            return "" if standing and gate.may(self.viewer, "work", standing) else reverse("voice:unit")
+            return "" if standing and gate.has_permission(self.viewer, "work", standing) else reverse("voice:unit")
 
         limit, note = self.matter.ticket_due_at, action.note
         if limit and name in DATING:
-            note = _("热线的时限是 %(day)s：更晚的日子和挂起都不改变它。") % {"day": deadline(limit)} + f" {note}"
+            note = (
+                _("热线的时限是 %(day)s：更晚的日子和挂起都不改变它。") % {"day": format_deadline(limit)} + f" {note}"
+            )
         done = replace(
             action,
             note=note,
@@ -138,7 +140,7 @@ class MatterActions:
 
     def _build_dispatch_actions(self) -> Actions:
         matter, follow = self.matter, partial(Action, group=_("跟进"))
-        steers = matter.phase == Phase.RETURNED and gate.may(self.viewer, urging.STEER, matter)
+        steers = matter.phase == Phase.RETURNED and gate.has_permission(self.viewer, urging.STEER, matter)
 
         def review(form: Any) -> None:
             matters.agree_date(**self.call, **{**form.cleaned_data, "agreed": form.cleaned_data["agreed"] == "yes"})
@@ -182,7 +184,7 @@ class MatterActions:
         }
 
     def _undo_acceptance(self, _form: Any) -> None:
-        with press(self.request):
+        with refusal_as_message(self.request):
             told = answering.take_back(**self.call)
             said = _("撤回了。已经听说的人，会再告诉一声。") if told else _("撤回了，还没有通知过反映的人。")
             messages.success(self.request, said)
@@ -310,7 +312,7 @@ class MatterActions:
             _("答复转派"),
             take,
             working.TakeForm,
-            offered=gate.may(self.viewer, "take", self.matter) and not own_offer,
+            offered=gate.has_permission(self.viewer, "take", self.matter) and not own_offer,
             note=_("签收后由这家单位负责，反映人会收到通知，办理时限不变。十分钟内可以撤回。"),
             icon="check",
             group=self.unit_group,
@@ -321,10 +323,12 @@ class MatterActions:
         merged, by, now = matter.phase == Phase.MERGED, self.viewer, self.call["now"]
 
         def merge(form: Any) -> None:
-            joining.merge(**self.call, into=parse(form.cleaned_data["number"]), reason=form.cleaned_data["reason"])
+            joining.merge(
+                **self.call, into=parse_register_number(form.cleaned_data["number"]), reason=form.cleaned_data["reason"]
+            )
 
         def unlink(form: Any) -> None:
-            voice, reason = parse(form.cleaned_data["number"]), form.cleaned_data["reason"]
+            voice, reason = parse_register_number(form.cleaned_data["number"]), form.cleaned_data["reason"]
             joining.unlink(voice=voice, matter=matter.thread.number, reason=reason, by=by, now=now)
 
         return {

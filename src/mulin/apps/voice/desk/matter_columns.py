@@ -17,9 +17,9 @@ from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.matter_filters import HOTLINE, match_source
 from mulin.apps.voice.queries.step import get_status
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Phase
-from mulin.core.language import deadline
-from mulin.core.places.queries import community_title
-from mulin.core.records.days import end_of, local_day
+from mulin.core.language import format_deadline
+from mulin.core.places.queries import get_community_title
+from mulin.core.records.days import end_of_day, to_local_date
 from mulin.core.workbench import Cell, Column
 
 
@@ -58,9 +58,9 @@ def _build_source(matter: Any) -> Cell:
 def _build_deadline(matter: Matter, now: datetime) -> Cell:
     """Build a matter's deadline cell; `promised_on` is the due date of a unit that owes only a part."""
     if matter.phase in JUDGING and matter.window_ends:
-        return Cell(note=_("回访截至 %(day)s") % {"day": deadline(matter.window_ends)})
+        return Cell(note=_("回访截至 %(day)s") % {"day": format_deadline(matter.window_ends)})
     promised_on = getattr(matter, "promised_on", None)
-    own = min(end_of(promised_on), matter.ticket_due_at or end_of(promised_on)) if promised_on else None
+    own = min(end_of_day(promised_on), matter.ticket_due_at or end_of_day(promised_on)) if promised_on else None
     return build_deadline_cell(own or matter.due_at, now)
 
 
@@ -76,8 +76,8 @@ def build_matter_columns(now: datetime, page: str = "voice:matter_desk", *, comm
         Column(pgettext("kind", "事项"), build_title, sort="title"),
         Column(_("状态"), _build_status, sort="step"),
         Column(_("承办单位"), "holder__title", sort="holder__name"),
-        Column(_("社区"), lambda matter: community_title(matter.place_path), sort="place_path", shown=communities),
+        Column(_("社区"), lambda matter: get_community_title(matter.place_path), sort="place_path", shown=communities),
         Column(_("来源"), _build_source),
-        Column(_("受理日期"), lambda matter: local_day(matter.opened_at), sort="opened_at"),
+        Column(_("受理日期"), lambda matter: to_local_date(matter.opened_at), sort="opened_at"),
         Column(_("办理时限"), lambda matter: _build_deadline(matter, now), sort="due"),
     ]

@@ -18,9 +18,9 @@ from mulin.apps.voice.queries.matters import commitments
 from mulin.apps.voice.queries.voices import splittable
 from mulin.apps.voice.rules.clock import last_day
 from mulin.apps.voice.rules.matter import Phase
-from mulin.core.gate import PASSER_BY
-from mulin.core.groups.queries import units_for
-from mulin.core.language import short_day
+from mulin.core.gate import ANONYMOUS
+from mulin.core.groups.queries import list_units_for_place
+from mulin.core.language import format_short_date
 
 
 def _list_open_promises(matter: Matter, wanted: Callable[[Commitment], bool] = bool) -> list[tuple[str, str]]:
@@ -36,11 +36,11 @@ def _describe_rule(matter: Matter) -> str:
     """Describe which due dates a unit may set without the community's approval."""
     if matter.phase != Phase.PROMISED and matter.due_at is not None and matter.due_at <= timezone.now():
         late = _("已经过了办理时限 %(day)s：新的日子要社区同意，同意以前仍算逾期。")
-        return late % {"day": short_day(last_day(matter.due_at))}
+        return late % {"day": format_short_date(last_day(matter.due_at))}
     days = classes.promise_days(matter)
     if matter.phase in {Phase.PROMISED, Phase.PLANNED}:
         return _("从第一次说定日子那天算起，超过 %(days)s 天的，或者同一件事往后推的，要社区同意。") % {"days": days}
-    last = short_day(timezone.localdate() + timedelta(days=days))
+    last = format_short_date(timezone.localdate() + timedelta(days=days))
     return _("比%(day)s更晚的日子，要社区同意；同意以前，按%(day)s算。") % {"day": last}
 
 
@@ -76,14 +76,16 @@ def build_review_form(matter: Matter, *sent: Any) -> forms.Form:
 
 def build_assign_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for assigning a matter (派单), suggesting the unit that the routes name."""
-    units = units_for(matter.place_path)
+    units = list_units_for_place(matter.place_path)
     found = routes.suggestions(matter.place_path, [matter.category], units=units, day=timezone.localdate())
     return working.AskForm(*sent, units=units, suggested=found[matter.category])
 
 
 def build_handover_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the form for handing a matter over to another unit (转派)."""
-    return working.HandOverForm(*sent, units=[one for one in units_for(matter.place_path) if one != matter.holder])
+    return working.HandOverForm(
+        *sent, units=[one for one in list_units_for_place(matter.place_path) if one != matter.holder]
+    )
 
 
 def build_edit_form(matter: Matter, *sent: Any) -> forms.Form:
@@ -97,7 +99,7 @@ def build_merge_form(matter: Matter, *sent: Any) -> forms.Form:
     """Build the merge form (合并); it suggests similar matters for a new matter, otherwise a number is typed."""
     text, path, own = f"{matter.title} {matter.description}", matter.place_path, matter.thread.number
     new = matter.phase in {Phase.OPEN, Phase.ASKED, Phase.RETURNED}
-    near = alike(text, viewer=PASSER_BY, path=path, now=timezone.now(), without=own, public=True) if new else []
+    near = alike(text, viewer=ANONYMOUS, path=path, now=timezone.now(), without=own, public=True) if new else []
     choices = [(one.number, f"{one.number} · {one.row.title}") for one in near if isinstance(one.row, Matter)]
     form = working.MergeForm(*sent, near=choices)
     if matter.phase == Phase.PROMISED:

@@ -30,18 +30,18 @@ from mulin.apps.voice.queries.step import get_status
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
 from mulin.core.exports import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.language import deadline, title
-from mulin.core.pages import Request, page
+from mulin.core.language import choose_localized_name, format_deadline
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.grid_filters import GridListing
-from mulin.core.places.queries import places_for
-from mulin.core.records.days import local_day
-from mulin.core.workbench import Action, BulkAction, Link, Listing, ListView, ask_for_ticks, serve_list
+from mulin.core.places.queries import list_permitted_places
+from mulin.core.records.days import to_local_date
+from mulin.core.workbench import Action, BulkAction, Link, Listing, ListTab, redirect_for_empty_selection, serve_list
 
 WEEKS = 12
 BAR_HEIGHT, BAR_STEP = 32, 11
 
 
-def _build_views(rows: QuerySet[Matter], viewer: Viewer, now: datetime) -> list[ListView]:
+def _build_views(rows: QuerySet[Matter], viewer: Viewer, now: datetime) -> list[ListTab]:
     running = conditions.match_state("running", now)
     tabs = [
         (_("在办"), "?state=running", running),
@@ -52,8 +52,8 @@ def _build_views(rows: QuerySet[Matter], viewer: Viewer, now: datetime) -> list[
     ]
     sums = {f"tab_{n}": Count("pk", filter=condition) for n, (_label, _href, condition) in enumerate(tabs)}
     counts = rows.filter(phase__in=[*LIVE, *JUDGING]).aggregate(**sums)
-    counted = [ListView(label, href, counts[f"tab_{n}"]) for n, (label, href, _condition) in enumerate(tabs)]
-    return [*counted, ListView(_("已解决"), "?state=solved"), ListView(_("全部"))]
+    counted = [ListTab(label, href, counts[f"tab_{n}"]) for n, (label, href, _condition) in enumerate(tabs)]
+    return [*counted, ListTab(_("已解决"), "?state=solved"), ListTab(_("全部"))]
 
 
 def _build_bulk(request: Request) -> dict[str, BulkAction]:
@@ -113,7 +113,7 @@ def _print_matters(rows: Sequence[Matter]) -> HttpResponse:
     lines = [
         [
             *(row.thread.number, row.title, row.where, row.holder.title),
-            *(str(get_status(row.phase, row.outcome).label), deadline(row.due_at)),
+            *(str(get_status(row.phase, row.outcome).label), format_deadline(row.due_at)),
         ]
         for row in rows
     ]
@@ -131,7 +131,7 @@ def _build_trend(rows: QuerySet[Matter], now: datetime) -> dict[str, object]:
 
 def _build_overdue_table(rows: QuerySet[Matter], now: datetime) -> list[object]:
     """Count overdue matters by unit and month opened, each count with a link to its rows."""
-    this_month = local_day(now).replace(day=1)
+    this_month = to_local_date(now).replace(day=1)
     last_month = (this_month - timedelta(days=1)).replace(day=1)
     spans: list[tuple[date | None, date | None]] = [
         (this_month, None),
@@ -146,11 +146,11 @@ def _build_overdue_table(rows: QuerySet[Matter], now: datetime) -> list[object]:
     ):
         queries = [{"state": "late", "unit": uuid, "from": first, "to": last} for first, last in spans]
         links = [reverse("voice:desk", query={key: one for key, one in query.items() if one}) for query in queries]
-        table.append((title(str(name), str(english)), list(zip(labels, counts, links, strict=True))))
+        table.append((choose_localized_name(str(name), str(english)), list(zip(labels, counts, links, strict=True))))
     return table
 
 
-@page(verb="voice.read", post=True)
+@declare_page_access(verb="voice.read", post=True)
 def matter_list(request: Request) -> HttpResponse:
     """Show the staff list of matters with its tabs, filters, bulk actions and export."""
     update_old_query(request, {"number": "opened_at", "holder": "holder__name"})
@@ -159,8 +159,8 @@ def matter_list(request: Request) -> HttpResponse:
     rows = with_list_columns(visible)
     ticked = rows.filter(thread__number__in=read_numbers(request))
     if request.GET.get("do") == "print":
-        return _print_matters(list(ticked)) if ticked else ask_for_ticks(request, "n")
-    places = list(places_for(viewer, "voice.read")[:2])
+        return _print_matters(list(ticked)) if ticked else redirect_for_empty_selection(request, "n")
+    places = list(list_permitted_places(viewer, "voice.read")[:2])
     grids, columns = GridListing(request, "voice.read"), build_matter_columns(now, communities=len(places) > 1)
     listing = Listing(
         title=_("事项"),

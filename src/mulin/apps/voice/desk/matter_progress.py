@@ -15,9 +15,9 @@ from mulin.apps.voice.queries.step import get_status
 from mulin.apps.voice.queries.timeline import Told
 from mulin.apps.voice.rules.matter import JUDGING, Outcome, Phase
 from mulin.core.gate import Viewer
-from mulin.core.groups.models import Group, Kind
-from mulin.core.language import deadline, short_day
-from mulin.core.records.days import local_day
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.language import format_deadline, format_short_date
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action
 
 FOLLOW_UP = "follow-up"  # the next step that is a page of its own, not an action of the matter
@@ -48,17 +48,17 @@ def build_steps(matter: Matter, lines: Sequence[Told], now: datetime) -> list[St
     if matter.phase == Phase.MERGED:
         return []
     since = max((line.seq for line in lines if line.verb == "reopened"), default=0)
-    last = {line.verb: local_day(line.at) for line in lines if line.seq >= since}
+    last = {line.verb: to_local_date(line.at) for line in lines if line.seq >= since}
 
     def find_day(*verbs: str) -> str:
-        return next((short_day(last[verb]) for verb in verbs if verb in last), "")
+        return next((format_short_date(last[verb]) for verb in verbs if verb in last), "")
 
-    current, began = _CURRENT_STEP[matter.phase], last.get("reopened", local_day(matter.opened_at))
+    current, began = _CURRENT_STEP[matter.phase], last.get("reopened", to_local_date(matter.opened_at))
     explained = "explained" in last and current > 4
-    running = _("第 %(n)s 天") % {"n": (local_day(now) - began).days + 1} if current == 3 else ""
+    running = _("第 %(n)s 天") % {"n": (to_local_date(now) - began).days + 1} if current == 3 else ""
     unsolved = matter.outcome not in {Outcome.NONE, Outcome.SOLVED}
     steps = [
-        (_("重办") if since else pgettext("history", "受理"), short_day(began)),
+        (_("重办") if since else pgettext("history", "受理"), format_short_date(began)),
         (
             _("待上会") if matter.phase == Phase.MEETING else pgettext("history", "派单"),
             find_day("asked") if current > 1 else "",
@@ -85,7 +85,7 @@ def build_steps(matter: Matter, lines: Sequence[Told], now: datetime) -> list[St
 def _find_units_turn(matter: Matter, viewer: Viewer, offered: set[str], now: datetime) -> Turn:
     """Return the next step when the unit must act; staff may record it for the unit, or urge a late unit."""
     unit = {"unit": matter.holder.title}
-    house = Kind.OFFICE if viewer.can("matter.steer", matter.place_path) else Kind.COMMITTEE
+    house = GroupKind.OFFICE if viewer.can("matter.steer", matter.place_path) else GroupKind.COMMITTEE
     own = str(matter.holder.uuid) in viewer.groups or (matter.holder.kind == house and "promise" in offered)
     step, ours, theirs = {
         Phase.ASKED: ("accept", _("请签收；不归本单位管的，请退单。"), _("等%(unit)s签收。")),
@@ -106,14 +106,14 @@ def _find_units_turn(matter: Matter, viewer: Viewer, offered: set[str], now: dat
 def _find_waiting_turn(matter: Matter, viewer: Viewer, offered: set[str]) -> Turn | None:
     """Return the next step for a pending extension, handover or pause, which precedes the ordinary one."""
     if matter.proposal and "agree" in offered:
-        asked = {"unit": matter.holder.title, "day": short_day(matter.proposal)}
+        asked = {"unit": matter.holder.title, "day": format_short_date(matter.proposal)}
         return Turn(_("%(unit)s申请延期到 %(day)s。") % asked, "agree", mine=True)
     if matter.handover:
         units = {"holder": matter.holder.title, "unit": Group.objects.get(uuid=matter.handover).title}
         text = _("%(holder)s申请转派给%(unit)s；对方签收以前，仍由%(holder)s负责。") % units
         return Turn(text, "take", mine=matter.handover in viewer.groups)
     if matter.paused_until:
-        return Turn(_("已挂起到 %(day)s，到期自动恢复计时。") % {"day": short_day(matter.paused_until)})
+        return Turn(_("已挂起到 %(day)s，到期自动恢复计时。") % {"day": format_short_date(matter.paused_until)})
     return None
 
 
@@ -143,7 +143,7 @@ def find_turn(matter: Matter, viewer: Viewer, actions: Mapping[str, Action], now
     if matter.phase in {Phase.CLOSED, Phase.MERGED}:
         return Turn(_describe_end(matter))
     if matter.phase in JUDGING:
-        day = {"day": deadline(matter.window_ends)}
+        day = {"day": format_deadline(matter.window_ends)}
         if rings:
             return Turn(_("请在 %(day)s 前回访反映人，问清是否解决。") % day, FOLLOW_UP, mine=True)
         return Turn(_("等反映人在 %(day)s 前评价。承办单位、代单位录入的人和登记诉求的人不能登记回访。") % day)
@@ -152,6 +152,6 @@ def find_turn(matter: Matter, viewer: Viewer, actions: Mapping[str, Action], now
     turn = _find_units_turn(matter, viewer, offered, now)
     if matter.proposal:
         return turn._replace(
-            text=_("申请延期到 %(day)s，等社区审核。") % {"day": short_day(matter.proposal)} + turn.text
+            text=_("申请延期到 %(day)s，等社区审核。") % {"day": format_short_date(matter.proposal)} + turn.text
         )
     return turn

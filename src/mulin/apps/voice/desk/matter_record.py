@@ -28,9 +28,9 @@ from mulin.apps.voice.queries.voices import to_ask
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import community_title
-from mulin.core.records.days import local_day
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import get_community_title
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Link, Record, TimelineItem, serve_record
 
 
@@ -79,13 +79,13 @@ def _build_context(request: Request, matter: Matter, turn: Turn, now: datetime) 
         "handler": next((line.who for line in reversed(lines) if line.verb in {"opened", "asked"}), ""),
         "category": categories.name(matter.category),
         "klass": classes.told(matter),
-        "community": community_title(matter.place_path),
+        "community": get_community_title(matter.place_path),
         "source": next((voice.staff_channel for voice in voices), ""),
         "tickets": [voice for voice in voices if voice.ticket] if staff else [],
         "speakers": _list_speakers(voices) if staff else [],
         "joined": merged_in(matter, voices) if staff else [],
         "back_until": answering.open_until(matter, viewer, now),
-        "today": local_day(now),
+        "today": to_local_date(now),
     }
 
 
@@ -125,7 +125,7 @@ def _list_ticket_links(matter: Matter) -> list[Link]:
 
 def _serve_matter(request: Request, number: str, what: str, name: str) -> HttpResponse:
     viewer, now, matter = request.viewer, timezone.now(), by_number(number)
-    if matter is None or not gate.may(viewer, "work", matter):
+    if matter is None or not gate.has_permission(viewer, "work", matter):
         raise Http404
     actions = MatterActions(request, matter, now).build()
     if what and (what in actions or request.method == "POST"):
@@ -148,7 +148,7 @@ def _serve_matter(request: Request, number: str, what: str, name: str) -> HttpRe
         Link(_("打印派工单"), reverse("voice:carried", args=[number]), "printer", tidy, frequent=staff),
         Link(_("预览公开页面"), reverse("voice:thread", args=[number]), "eye", tidy),
     ]
-    if staff and gate.may(viewer, "matter.open", matter):
+    if staff and gate.has_permission(viewer, "matter.open", matter):
         links += _list_ticket_links(matter)
     next_step: str | Link = follow_ups[0] if turn.step == FOLLOW_UP else turn.step
     if matter.merged_into:
@@ -157,13 +157,13 @@ def _serve_matter(request: Request, number: str, what: str, name: str) -> HttpRe
     return serve_record(request, record, actions, next_step=next_step, links=links)
 
 
-@page(verb="voice.read", post=True)
+@declare_page_access(verb="voice.read", post=True)
 def show_matter(request: Request, number: str, what: str = "") -> HttpResponse:
     """Show a matter to workers and the office; `what` names an action in an earlier version's URL."""
     return _serve_matter(request, number, what, "voice:matter_desk")
 
 
-@page(unit=True, post=True)
+@declare_page_access(unit=True, post=True)
 def show_unit_matter(request: Request, number: str, what: str = "") -> HttpResponse:
     """Show a matter to the unit responsible for it."""
     return _serve_matter(request, number, what, "voice:unit_matter")

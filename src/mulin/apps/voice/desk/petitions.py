@@ -23,10 +23,10 @@ from mulin.apps.voice.rules import petition as rules
 from mulin.apps.voice.views.petitions import file_of, find
 from mulin.core import gate
 from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import community_title
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import get_community_title
 from mulin.core.records.calendar import VERB
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import (
     Action,
     Cell,
@@ -36,12 +36,12 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     Record,
     SearchFilter,
     TimelineItem,
+    build_any_choice_filter,
     build_due_cell,
-    match_any,
     serve_action,
     serve_list,
     serve_record,
@@ -58,7 +58,7 @@ def _build_due(row: Petition) -> Cell:
     return build_due_cell(None if row.withdrawn else row.due_on, timezone.localdate())
 
 
-@page(verb=queries.HANDLE)
+@declare_page_access(verb=queries.HANDLE)
 def petitions(request: Request) -> HttpResponse:
     """List the petitions that the viewer may handle."""
     rows = queries.at_desk(request.viewer)
@@ -75,20 +75,25 @@ def petitions(request: Request) -> HttpResponse:
         columns=[
             Column(gettext_lazy("编号"), build_number, sort="voice__thread__number"),
             Column(gettext_lazy("状态"), _describe_stage, sort="stage"),
-            Column(gettext_lazy("社区"), lambda row: community_title(row.voice.place_path), sort="voice__place_path"),
-            Column(gettext_lazy("收到日期"), lambda row: local_day(row.voice.heard_at), sort="voice__heard_at"),
+            Column(
+                gettext_lazy("社区"), lambda row: get_community_title(row.voice.place_path), sort="voice__place_path"
+            ),
+            Column(gettext_lazy("收到日期"), lambda row: to_local_date(row.voice.heard_at), sort="voice__heard_at"),
             Column(gettext_lazy("送达期限"), _build_due, sort="due_on"),
         ],
         views=[
-            ListView(_("全部")),
-            ListView(_("在办"), "?flag=running", rows.filter(running).count()),
-            ListView(_("逾期"), "?flag=late", rows.filter(flags["late"]).count()),
+            ListTab(_("全部")),
+            ListTab(_("在办"), "?flag=running", rows.filter(running).count()),
+            ListTab(_("逾期"), "?flag=late", rows.filter(flags["late"]).count()),
         ],
         filters=[
             SearchFilter(_("编号"), ["voice__thread__number"], storable=True),
             ChoiceFilter("stage", _("状态"), Petition.Stage.choices),
             ChoiceFilter(
-                "flag", _("标记"), [("running", _("在办")), ("late", _("逾期"))], apply=match_any(flags.__getitem__)
+                "flag",
+                _("标记"),
+                [("running", _("在办")), ("late", _("逾期"))],
+                apply=build_any_choice_filter(flags.__getitem__),
             ),
             DateFilter(_("收到日期"), "voice__heard_at__date"),
         ],
@@ -98,16 +103,16 @@ def petitions(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@page(verb="matter.open", post=True)
+@declare_page_access(verb="matter.open", post=True)
 def new(request: Request, number: str) -> HttpResponse:
     """Show and process the form that registers a waiting voice as a petition."""
     viewer, now = request.viewer, timezone.now()
     voice = find_voice(viewer, number)
-    gate.need(viewer, "matter.open", voice)
+    gate.require_permission(viewer, "matter.open", voice)
 
     def receive(form: AsideForm) -> str:
         row = actions.receive(number=number, by=viewer, now=now, **form.cleaned_data)
-        handles = gate.may(viewer, queries.HANDLE, row)
+        handles = gate.has_permission(viewer, queries.HANDLE, row)
         return reverse("voice:petition_desk", args=[number]) if handles else reverse("voice:pile")
 
     action = Action(
@@ -151,7 +156,7 @@ def _build_actions(request: Request, row: Petition, due: Sequence[str], staff: d
 
 def _list_history(row: Petition, letters: Sequence[queries.Letter]) -> list[TimelineItem]:
     number = row.voice.thread.number
-    items = [TimelineItem(local_day(row.voice.heard_at), _("收到信访"), quote=row.voice.words.text, icon="inbox")]
+    items = [TimelineItem(to_local_date(row.voice.heard_at), _("收到信访"), quote=row.voice.words.text, icon="inbox")]
     for order, letter in enumerate(letters, 1):
         href, text = reverse("voice:petition_letter", args=[number, order]), "\n".join(letter.paragraphs)
         items.append(TimelineItem(letter.day, letter.title, text=text, href=href, icon="file-text"))
@@ -162,7 +167,7 @@ def _list_history(row: Petition, letters: Sequence[queries.Letter]) -> list[Time
     return items[::-1]
 
 
-@page(verb=queries.HANDLE, post=True)
+@declare_page_access(verb=queries.HANDLE, post=True)
 def petition(request: Request, number: str) -> HttpResponse:
     """Show a petition's file to staff, with the actions for its next steps."""
     row = find(request.viewer, number, queries.HANDLE)
@@ -191,7 +196,7 @@ def petition(request: Request, number: str) -> HttpResponse:
     )
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def limits(request: Request) -> HttpResponse:
     """Show the statutory time limits for petitions and let the office set shorter local ones."""
     current = queries.limits_on(timezone.localdate())

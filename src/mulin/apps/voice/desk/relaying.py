@@ -14,7 +14,7 @@ from mulin.apps.voice.rules.relayed import PARTS, Relayed
 from mulin.core.access.models import Login
 from mulin.core.fields import MomentField
 from mulin.core.gate import Viewer
-from mulin.core.groups.models import Kind
+from mulin.core.groups.models import GroupKind
 
 ACTS = frozenset({"accept", "decline", "promise", "plan"})
 AnyForm = TypeVar("AnyForm", bound=forms.BaseForm)
@@ -35,7 +35,7 @@ def ask(form: AnyForm, code: str, matter: Matter, viewer: Viewer) -> AnyForm:
 
     The committee counts as the worker's own unit. A form submitted without these fields is left unchanged.
     """
-    own = str(matter.holder.uuid) in viewer.groups or matter.holder.kind == Kind.COMMITTEE
+    own = str(matter.holder.uuid) in viewer.groups or matter.holder.kind == GroupKind.COMMITTEE
     if code in ACTS and not own and (not form.is_bound or "told_by" in form.data):
         form.fields["told_by"] = forms.ChoiceField(label=_("单位里谁说的"), choices=_who(matter))
         form.fields["told_at"] = MomentField(label=_("什么时候说的"), initial=timezone.localtime)

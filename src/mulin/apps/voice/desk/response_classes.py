@@ -15,9 +15,9 @@ from mulin.apps.voice.forms.rules import ClassForm
 from mulin.apps.voice.models import ResponseClass
 from mulin.apps.voice.queries import classes
 from mulin.apps.voice.rules.state import FIRST_RULES
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.calendar import VERB
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_record
 
 
@@ -33,11 +33,11 @@ def _describe_version(row: ResponseClass, today: date) -> TimelineItem:
     )
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def show_class(request: Request, code: str) -> HttpResponse:
     """Show a response class's versions and let the office add one from a date on."""
     now = timezone.now()
-    today, rows = local_day(now), list(ResponseClass.objects.filter(code=code).order_by("-starts_on"))
+    today, rows = to_local_date(now), list(ResponseClass.objects.filter(code=code).order_by("-starts_on"))
     if not rows:
         raise Http404
     names, current = [*Version.__dataclass_fields__], next((row for row in rows if row.starts_on <= today), rows[-1])

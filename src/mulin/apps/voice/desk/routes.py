@@ -18,14 +18,15 @@ from mulin.apps.voice.models import Route
 from mulin.apps.voice.queries import categories as known
 from mulin.apps.voice.queries import routes
 from mulin.core.exports import NOBODY
-from mulin.core.groups.queries import units
-from mulin.core.language import short_day
-from mulin.core.pages import Request, page
+from mulin.core.groups.queries import list_responsible_units
+from mulin.core.language import format_short_date
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Kind, Place
 from mulin.core.records.calendar import VERB
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     Cell,
     ChoiceFilter,
     Column,
@@ -33,7 +34,6 @@ from mulin.core.workbench import (
     Link,
     Listing,
     SearchFilter,
-    Subject,
     serve_action,
     serve_list,
 )
@@ -47,7 +47,7 @@ def _build_unit(row: Route) -> Cell:
 
 def _build_end(row: Route) -> Cell:
     if row.ends_on:
-        return Cell(_("%(last)s 止") % {"last": short_day(row.ends_on)})
+        return Cell(_("%(last)s 止") % {"last": format_short_date(row.ends_on)})
     return Cell(_("停用"), href=reverse("voice:route_end", args=[row.uuid]), style="button", value="")
 
 
@@ -55,13 +55,13 @@ def _name_category(row: Route) -> str:
     return known.name(row.category) if row.category else _("所有的事")
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def overview(request: Request) -> HttpResponse:
     """List current and future routes, with the gaps in them and the form for adding one."""
     now = timezone.now()
-    today, by = local_day(now), request.viewer
+    today, by = to_local_date(now), request.viewer
     places = Place.objects.filter(kind__in=KINDS).filter(by.build_scope_filter(VERB, "path")).order_by("path")
-    answering = units().order_by("place_path", "name")
+    answering = list_responsible_units().order_by("place_path", "name")
     rows = Route.objects.exclude(ends_on__lt=today).select_related("place", "unit")
     add = Action(
         _("新增分工"),
@@ -97,7 +97,7 @@ def overview(request: Request) -> HttpResponse:
     return serve_list(request, listing, "voice/routes.html", {"gaps": routes.gaps(known.names().items(), day=today)})
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def end(request: Request, route: uuid.UUID) -> HttpResponse:
     """Ask for confirmation, then end a route."""
     row = get_object_or_404(Route, uuid=route)
@@ -108,4 +108,4 @@ def end(request: Request, route: uuid.UUID) -> HttpResponse:
         note=_("%(place)s的“%(category)s”不再推荐给%(unit)s。已经派单的事项不变。") % names,
         success=_("已停用。"),
     )
-    return serve_action(request, Subject(title=_("派单分工表"), url=reverse("voice:routes")), action)
+    return serve_action(request, ActionSubject(title=_("派单分工表"), url=reverse("voice:routes")), action)

@@ -14,13 +14,13 @@ from mulin.apps.voice.actions.rules import set_least
 from mulin.apps.voice.forms.rules import LeastForm
 from mulin.apps.voice.models import RateRule
 from mulin.apps.voice.queries import classes
-from mulin.apps.voice.rules.rates import LEAST
+from mulin.apps.voice.rules.rates import MIN_SAMPLE_SIZE
 from mulin.apps.voice.rules.state import FIRST_RULES
 from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, opens, page
-from mulin.core.records.calendar import VERB, calendar
-from mulin.core.records.days import local_day
-from mulin.core.workbench import Action, Cell, Column, Export, Listing, ListView, serve_list
+from mulin.core.pages import Request, declare_page_access, may_open_url
+from mulin.core.records.calendar import VERB, get_cached_calendar
+from mulin.core.records.days import to_local_date
+from mulin.core.workbench import Action, Cell, Column, Export, Listing, ListTab, serve_list
 
 RULE_PAGES = (
     (gettext_lazy("办理时限"), "voice:rules"),
@@ -45,27 +45,27 @@ COLUMNS = (
 )
 
 
-@page(verb=VERB, post=True)
+@declare_page_access(verb=VERB, post=True)
 def list_rules(request: Request) -> HttpResponse:
     """List today's response classes and let the office change the minimum sample for showing a rate."""
     by, now = request.viewer, timezone.now()
-    today = local_day(now)
+    today = to_local_date(now)
     least = RateRule.objects.filter(starts_on__lte=today).order_by("-starts_on").first()
     change_least = Action(
         _("修改比例的最低件数"),
         lambda form: set_least(by=by, now=now, **form.cleaned_data),
-        partial(LeastForm, initial={"least": least.least if least else LEAST, "starts_on": today}),
+        partial(LeastForm, initial={"least": least.least if least else MIN_SAMPLE_SIZE, "starts_on": today}),
         note=_("件数少于这个数时，公开页面不显示比例。"),
     )
     listing = Listing(
         title=pgettext("menu", "规则设置"),
         subtitle=_("修改从生效日期起算，以前受理的事项仍按原来的规则。"),
         rows=list(classes.on(today)),
-        views=[ListView(label, reverse(name)) for label, name in RULE_PAGES if opens(reverse(name), by)],
+        views=[ListTab(label, reverse(name)) for label, name in RULE_PAGES if may_open_url(reverse(name), by)],
         columns=COLUMNS,
         export=Export(NOBODY),
         actions={"least": change_least},
         default_post="least",
     )
-    unknown = calendar().list_unknown_years(today, today.replace(year=today.year + (today.month == 12)))
+    unknown = get_cached_calendar().list_unknown_years(today, today.replace(year=today.year + (today.month == 12)))
     return serve_list(request, listing, "voice/rules.html", {"least": least, "unknown": unknown})

@@ -16,10 +16,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.forms.fields import AnyForm, WordsField
-from mulin.core.access.actions.sentences import drop_sentence, keep_sentence
+from mulin.core.access.actions.sentences import add_saved_phrase, delete_saved_phrase
 from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, page
-from mulin.core.submit import press
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.submit import refusal_as_message
 from mulin.core.workbench import Action, BulkAction, Column, Export, Link, Listing, serve_list
 
 
@@ -85,21 +85,21 @@ def with_sentences(request: Request, action: Action) -> Action:
     def run(form: forms.Form) -> object:
         result = action.run(form)
         if request.POST.get("keep") and request.viewer.grants:
-            with press(request, messages.WARNING):
-                keep_sentence(text=form.cleaned_data["text"], by=request.viewer)
+            with refusal_as_message(request, messages.WARNING):
+                add_saved_phrase(text=form.cleaned_data["text"], by=request.viewer)
         return result
 
     return replace(action, form=build_form, run=run)
 
 
-@page(verb="voice.read", post=True)
+@declare_page_access(verb="voice.read", post=True)
 def sentences(request: Request) -> HttpResponse:
     """List the worker's saved replies, with actions to add and delete them."""
     by = request.viewer
 
     def drop_all(rows: list[Sentence]) -> None:
         for row in rows:
-            drop_sentence(text=row.text, by=by)
+            delete_saved_phrase(text=row.text, by=by)
 
     if "drop" in request.POST:
         drop_all([Sentence(request.POST["drop"])])
@@ -107,7 +107,7 @@ def sentences(request: Request) -> HttpResponse:
         return redirect("voice:sentences")
     add = Action(
         _("新增常用语"),
-        lambda form: keep_sentence(text=form.cleaned_data["text"], by=by),
+        lambda form: add_saved_phrase(text=form.cleaned_data["text"], by=by),
         SentenceForm,
         button=_("保存"),
         icon="plus",

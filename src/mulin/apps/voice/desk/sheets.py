@@ -29,14 +29,14 @@ from mulin.apps.voice.queries.voices import without_slip
 from mulin.core import gate
 from mulin.core.fields import TokenForm
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import community_path
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import get_community_path
 from mulin.core.records import qr_reading
-from mulin.core.records.days import local_day
-from mulin.core.records.numbering import parse
+from mulin.core.records.days import to_local_date
+from mulin.core.records.numbering import parse_register_number
 from mulin.core.refusals import Refusal
 from mulin.core.registry import Registry
-from mulin.core.submit import status, submit
+from mulin.core.submit import get_form_status_code, refusal_as_form_error
 
 SHOWN = 20
 Reader = Callable[[Request, str], HttpResponse | None]
@@ -61,19 +61,19 @@ def _code_in(form: CodeForm) -> str:
         if not form.cleaned_data["code"].strip():
             raise Refusal(_("请打上表上的编号，或者给表拍张照。"))
         return str(form.cleaned_data["code"])
-    found = qr_reading.codes(photo.read())
+    found = qr_reading.read_qr_codes(photo.read())
     if not found:
         raise Refusal(_("照片上没有读出二维码。请对正、靠近再拍一张，或者直接打上二维码下面的 8 个字。"))
     return next((text for text in found if queries.written(text)), found[0])
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def sheet_door(request: Request) -> HttpResponse:
     """Show the paper forms page, and redirect a submitted code or photo to the page for typing that form in."""
     viewer = request.viewer
     form = CodeForm(request.POST or None, request.FILES or None)
     if request.method == "POST" and form.is_valid():
-        with submit(form, "photo" if form.cleaned_data["photo"] else "code"):
+        with refusal_as_form_error(form, "photo" if form.cleaned_data["photo"] else "code"):
             text = _code_in(form)
             for reader in _readers.values():
                 if (elsewhere := reader(request, text)) is not None:
@@ -88,10 +88,10 @@ def sheet_door(request: Request) -> HttpResponse:
         "typed": typed,
         "to_print": without_slip(Voice.objects.filter(thread__number__in=[row.number for row in typed])),
     }
-    return render(request, "voice/sheets.html", context, status=status(request))
+    return render(request, "voice/sheets.html", context, status=get_form_status_code(request))
 
 
-@page(verb="voice.record", get=False, post=True)
+@declare_page_access(verb="voice.record", get=False, post=True)
 def print_sheets(request: Request) -> HttpResponse:
     """Return a run of blank paper forms as a PDF, each with its own code."""
     viewer = request.viewer
@@ -116,7 +116,7 @@ def _say(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetim
 
 def _judge(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:  # noqa: ARG001
     data = form.cleaned_data
-    number = parse(data["number"])
+    number = parse_register_number(data["number"])
     judging.judge(
         voice=number,
         heard=data["heard"] == "yes",
@@ -126,7 +126,7 @@ def _judge(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datet
         for_unit=sheet.for_unit,
         how=Evaluation.How.PAPER,
         # A form cannot have been filled in before it was printed.
-        filled_on=max(data["filled_on"] or date.min, local_day(sheet.printed_at)),
+        filled_on=max(data["filled_on"] or date.min, to_local_date(sheet.printed_at)),
         by=viewer,
         now=now,
     )
@@ -135,7 +135,7 @@ def _judge(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datet
 
 def _own(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:  # noqa: ARG001
     data = form.cleaned_data
-    number = parse(data["number"])
+    number = parse_register_number(data["number"])
     own.act(number=number, what=data["what"], text=data["text"], for_unit=sheet.for_unit, by=viewer, now=now)
     return number
 
@@ -149,13 +149,13 @@ _RUN: dict[str, Callable[[Request, Sheet, Any, Viewer, datetime], str]] = {
 
 def _form(sheet: Sheet, viewer: Viewer, data: Any) -> django_forms.Form:
     if sheet.form == Sheet.Form.SAY:
-        initial = {"community": community_path(sheet.place_path), "heard_on": local_day(timezone.now())}
+        initial = {"community": get_community_path(sheet.place_path), "heard_on": to_local_date(timezone.now())}
         return SaySheetForm(data, communities=own_communities(viewer), initial=initial)
     kind = JudgeSheetForm if sheet.form == Sheet.Form.JUDGE else OwnSheetForm
     return kind(data, initial={"number": sheet.voice.thread.number if sheet.voice else ""})
 
 
-@page(verb="voice.record", post=True)
+@declare_page_access(verb="voice.record", post=True)
 def sheet(request: Request, code: str) -> HttpResponse:
     """Show and save the form for typing in one paper sheet, then ask for the next code."""
     viewer = request.viewer
@@ -183,10 +183,10 @@ def sheet(request: Request, code: str) -> HttpResponse:
             )
             return redirect("voice:sheets")
     context = {"sheet": row, "form": form}
-    return render(request, "voice/sheet.html", context, status=status(request))
+    return render(request, "voice/sheet.html", context, status=get_form_status_code(request))
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def scanned(request: Request, code: str) -> HttpResponse:
     """Redirect a paper form's QR code: workers go to typing it in, everybody else to the online form."""
     viewer = request.viewer
@@ -198,13 +198,13 @@ def scanned(request: Request, code: str) -> HttpResponse:
     return redirect("voice:say" if found[1] == Sheet.Form.SAY else "voice:slip_door")
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def carried(request: Request, number: str) -> HttpResponse:
     """Return a matter's work order as a PDF for whoever goes on site; anybody else gets a 404."""
     viewer = request.viewer
     matter = by_number(number)
-    if matter is None or not gate.may(viewer, "work", matter):
+    if matter is None or not gate.has_permission(viewer, "work", matter):
         raise Http404
     told = from_speakers(matter, staff=viewer.can("voice.read", matter.place_path))
     owed = [row for row in commitments(matter) if not (row.delivered_at or row.dropped_at)]
-    return carried_pdf(matter, told, owed, today=local_day(timezone.now()))
+    return carried_pdf(matter, told, owed, today=to_local_date(timezone.now()))

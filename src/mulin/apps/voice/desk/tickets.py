@@ -27,9 +27,9 @@ from mulin.apps.voice.queries.step import get_status
 from mulin.apps.voice.queries.tickets import Reply, build_replies, list_tickets
 from mulin.core.fields import TokenForm
 from mulin.core.gate import Viewer
-from mulin.core.language import deadline
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import community_title
+from mulin.core.language import format_deadline
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import get_community_title
 from mulin.core.workbench import (
     Action,
     BulkAction,
@@ -40,9 +40,9 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
-    match_any,
+    build_any_choice_filter,
     serve_list,
 )
 
@@ -138,13 +138,13 @@ def _build_columns(replies: dict[int, Reply], now: datetime) -> list[Column]:
 
     def build_due(voice: Voice) -> Cell:
         if voice.replied_at:
-            return Cell(_("已回复"), note=deadline(voice.ticket_due_at) if voice.ticket_due_at else "")
+            return Cell(_("已回复"), note=format_deadline(voice.ticket_due_at) if voice.ticket_due_at else "")
         return build_deadline_cell(voice.ticket_due_at, now)
 
     return [
         Column(gettext_lazy("诉求内容"), build_words),
         Column(gettext_lazy("工单号"), "ticket", sort="ticket"),
-        Column(gettext_lazy("社区"), lambda voice: community_title(voice.place_path), sort="place_path"),
+        Column(gettext_lazy("社区"), lambda voice: get_community_title(voice.place_path), sort="place_path"),
         Column(gettext_lazy("状态"), build_state),
         Column(gettext_lazy("交办时间"), "handed_at", sort="handed_at"),
         Column(gettext_lazy("热线时限"), build_due, sort="ticket_due_at"),
@@ -154,7 +154,7 @@ def _build_columns(replies: dict[int, Reply], now: datetime) -> list[Column]:
     ]
 
 
-@page(verb="voice.read", post=True)
+@declare_page_access(verb="voice.read", post=True)
 def list_hotline_tickets(request: Request) -> HttpResponse:
     """List the hotline tickets, those still awaiting a reply first."""
     viewer, now = request.viewer, timezone.now()
@@ -180,12 +180,14 @@ def list_hotline_tickets(request: Request) -> HttpResponse:
         columns=_build_columns(replies, now),
         prepare=look_up,
         views=[
-            ListView(_("全部")),
-            *(ListView(labels[name], f"?reply={name}", rows.filter(states[name]).count()) for name in ("owed", "late")),
+            ListTab(_("全部")),
+            *(ListTab(labels[name], f"?reply={name}", rows.filter(states[name]).count()) for name in ("owed", "late")),
         ],
         filters=[
             SearchFilter(_("工单号或诉求内容"), ["ticket", "words__text", "thread__number"]),
-            ChoiceFilter("reply", _("回复情况"), list(labels.items()), apply=match_any(states.__getitem__)),
+            ChoiceFilter(
+                "reply", _("回复情况"), list(labels.items()), apply=build_any_choice_filter(states.__getitem__)
+            ),
             DateFilter(_("交办时间"), "handed_at__date"),
         ],
         key="thread__number",

@@ -39,16 +39,16 @@ from mulin.apps.voice.views.enough import refuse_many
 from mulin.apps.voice.views.rates import span_of
 from mulin.core import gate
 from mulin.core.groups.models import Group
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
-from mulin.core.records.queries import as_of, head
-from mulin.core.workbench import Action, DateFilter, Link, Listing, ListView, Subject, serve_action, serve_list
+from mulin.core.records.days import to_local_date
+from mulin.core.records.queries import get_register_head, pin_register_head
+from mulin.core.workbench import Action, ActionSubject, DateFilter, Link, Listing, ListTab, serve_action, serve_list
 
 SPAN = 3  # months of the three rates
 
 
-@page(unit=True)
+@declare_page_access(unit=True)
 def unit_home(request: Request) -> HttpResponse:
     """List a unit's matters, earliest deadline first, with a warning about those that will soon be overdue."""
     viewer, now = request.viewer, timezone.now()
@@ -56,21 +56,21 @@ def unit_home(request: Request) -> HttpResponse:
     units = tuple(row.pk for row in groups)
     rows = with_list_columns(list_matters(units, past=any(request.GET.getlist("state"))))
     narrow = replace(span_of(now, SPAN), unit=str(groups[0].uuid)) if groups else span_of(now, SPAN)
-    least = rates.least_on(local_day(now))
-    with as_of(head()):
+    least = rates.least_on(to_local_date(now))
+    with pin_register_head(get_register_head()):
         counts = count_matters(units, now=now)
         three = once(lambda: rates.three(narrow, now=now, least=least), narrow, least, now=now)
     listing = Listing(
         title=_("本单位事项"),
         subtitle=groups[0].title if groups else "",
-        rows=gate.visible(rows, viewer, "list"),
+        rows=gate.filter_visible(rows, viewer, "list"),
         columns=build_matter_columns(now, "voice:unit_matter"),
         views=[
-            ListView(STATES["running"], count=counts["running"]),
-            ListView(STATES["asked"], "?state=asked", counts["asked"]),
-            ListView(STATES["late"], "?state=late", counts["late"]),
-            ListView(STATES["judging"], "?state=judging"),
-            ListView(_("已结案"), "?state=closed"),
+            ListTab(STATES["running"], count=counts["running"]),
+            ListTab(STATES["asked"], "?state=asked", counts["asked"]),
+            ListTab(STATES["late"], "?state=late", counts["late"]),
+            ListTab(STATES["judging"], "?state=judging"),
+            ListTab(_("已结案"), "?state=closed"),
         ],
         filters=[
             build_search_filter(),
@@ -87,8 +87,10 @@ def unit_home(request: Request) -> HttpResponse:
     context = {
         "warnings": sum(nearness(end, start=start, now=now) is Nearness.SOON for end, start in clocks),
         # Its own matters are the rows of this list.
-        "tasks": [task for task in owed.waiting(viewer, now=now) if not task.kind.name.startswith("voice.unit_")],
-        "today": local_day(now),
+        "tasks": [
+            task for task in owed.list_open_tasks(viewer, now=now) if not task.kind.name.startswith("voice.unit_")
+        ],
+        "today": to_local_date(now),
         "climbed": climbed,
         "offered": offered,
         "calls": wanted_calls(units=units),
@@ -98,7 +100,7 @@ def unit_home(request: Request) -> HttpResponse:
     return serve_list(request, listing, "voice/unit_home.html", context)
 
 
-@page(unit=True, post=True)
+@declare_page_access(unit=True, post=True)
 def say(request: Request) -> HttpResponse:
     """Let a unit submit a voice of its own, and list its earlier voices with their status."""
     viewer, now = request.viewer, timezone.now()
@@ -128,7 +130,7 @@ def say(request: Request) -> HttpResponse:
         messages.success(request, said, extra_tags="draft-unit-say")
         return request.path
 
-    subject = Subject(
+    subject = ActionSubject(
         title=_("本单位事项"),
         url=reverse("voice:unit"),
         facts="voice/unit_said.html",

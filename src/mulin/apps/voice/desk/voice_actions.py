@@ -25,11 +25,11 @@ from mulin.apps.voice.queries.alike import Alike, alike
 from mulin.apps.voice.queries.categories import Suggested
 from mulin.apps.voice.queries.from_speakers import public_place
 from mulin.core import gate
-from mulin.core.groups.queries import units_for
+from mulin.core.groups.queries import list_units_for_place
 from mulin.core.pages import Request
-from mulin.core.places.queries import communities
-from mulin.core.records.days import local_day
-from mulin.core.records.numbering import parse
+from mulin.core.places.queries import list_communities
+from mulin.core.records.days import to_local_date
+from mulin.core.records.numbering import parse_register_number
 from mulin.core.refusals import Refusal
 from mulin.core.workbench import Action
 
@@ -44,7 +44,7 @@ class VoiceActions:
         self.number = voice.thread.number
         self.back = request.POST.get("back") or request.GET.get("back", "")
         self.waits = voice.state == Voice.State.WAITING
-        self.may_open = gate.may(self.viewer, "matter.open", voice)
+        self.may_open = gate.has_permission(self.viewer, "matter.open", voice)
         self.compares = self.waits and self.may_open and voice.words.shredded_at is None
 
     @cached_property
@@ -108,11 +108,11 @@ class VoiceActions:
         return run
 
     def _build_open_form(self, *sent: Any) -> OpenForm:
-        voice, today, units = self.voice, local_day(self.now), units_for(self.voice.place_path)
+        voice, today, units = self.voice, to_local_date(self.now), list_units_for_place(self.voice.place_path)
         # The lamp is the business of the estate where it stands, wherever the speaker lives.
         ground = voice.spot.path if voice.spot else voice.place_path
         if not ground.startswith(voice.place_path):
-            units = list(dict.fromkeys([*units_for(ground), *units]))
+            units = list(dict.fromkeys([*list_units_for_place(ground), *units]))
         initial: dict[str, Any] = {"klass": "ordinary", "ask": OpenForm.ROUTED, "where": public_place(voice)}
         if filed := voice.posted.service_code if hasattr(voice, "posted") else voice.category:
             initial["category"] = filed
@@ -140,7 +140,7 @@ class VoiceActions:
         return said, reverse("voice:matter_desk", args=[self.number])
 
     def _link_to_matter(self, data: dict[str, Any]) -> tuple[str, str]:
-        into, by = parse(data["number"]), self.viewer
+        into, by = parse_register_number(data["number"]), self.viewer
         joining.link(voice=self.number, matter=into, reason=data["reason"], same=data["same"], by=by, now=self.now)
         said = _("%(number)s 已归入 %(into)s。") % {"number": self.number, "into": into}
         return said, reverse("voice:matter_desk", args=[into])
@@ -198,7 +198,7 @@ class VoiceActions:
             "elsewhere": settle(
                 _("转其他社区"),
                 self._wrap_triage_step(self._transfer_to_community),
-                partial(ElsewhereForm, communities=communities()),
+                partial(ElsewhereForm, communities=list_communities()),
                 note=_("编号和时限不变，由那个社区接着办。"),
                 icon="send",
             ),
@@ -210,7 +210,7 @@ class VoiceActions:
         actions = self._build_triage_actions() if self.may_open else {}
         if self.may_open:
             actions |= build_ticket_actions(self.viewer, self.voice, self.now)
-        if gate.may(self.viewer, "voice.record", self.voice):
+        if gate.has_permission(self.viewer, "voice.record", self.voice):
             actions["locate"] = Action(
                 _("补充位置"),
                 lambda form: whereabouts.say_where(

@@ -29,10 +29,10 @@ from mulin.apps.voice.queries.disclosures import disclosed_by
 from mulin.apps.voice.table import waiting_table
 from mulin.core import gate
 from mulin.core.fields import TokenForm
-from mulin.core.language import deadline
-from mulin.core.pages import Request, page
+from mulin.core.language import format_deadline
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.grid_filters import GridListing
-from mulin.core.places.queries import community_title
+from mulin.core.places.queries import get_community_title
 from mulin.core.workbench import (
     Action,
     BulkAction,
@@ -43,13 +43,13 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
-    ask_for_ticks,
-    match_any,
+    build_any_choice_filter,
+    redirect_for_empty_selection,
     serve_list,
 )
-from mulin.core.workbench.action_pages import requested_action
+from mulin.core.workbench.action_pages import get_requested_action
 
 OLD_SORTS = {"number": "thread__number", "due": "due_at", "place": "place_path", "words": "words__text"}
 
@@ -64,7 +64,7 @@ def _build_words(voice: Any) -> Cell:
 
 
 def _build_place(voice: Voice) -> Cell:
-    community = community_title(voice.place_path)
+    community = get_community_title(voice.place_path)
     return Cell(voice.place.title, note="" if community == voice.place.title else community)
 
 
@@ -124,7 +124,7 @@ def _print_voices(_request: Request, rows: Sequence[Voice]) -> HttpResponse:
             row.thread.number,
             Truncator(row.mask_confidential_caller(row.words.text)).chars(400),
             row.place.title,
-            deadline(row.due_at),
+            format_deadline(row.due_at),
         ]
         for row in rows
     ]
@@ -136,17 +136,19 @@ def _print_voices(_request: Request, rows: Sequence[Voice]) -> HttpResponse:
 PAGES = {"open": _open_as_one, "slips": _offer_slips, "print": _print_voices}  # bulk buttons without a form
 
 
-@page(verb="voice.read", post=True)
+@declare_page_access(verb="voice.read", post=True)
 def pile(request: Request) -> HttpResponse:
     """List the waiting voices, one row per identical text; a bulk form acts on the voices that its page showed."""
     update_old_query(request, OLD_SORTS)
-    viewer, now, name = request.viewer, timezone.now(), requested_action(request)
-    waiting = gate.visible(voices.waiting(viewer), viewer, "list").defer(None).annotate(ground_path=voices.GROUND)
+    viewer, now, name = request.viewer, timezone.now(), get_requested_action(request)
+    waiting = (
+        gate.filter_visible(voices.waiting(viewer), viewer, "list").defer(None).annotate(ground_path=voices.GROUND)
+    )
     ticked = voices.ticked(viewer, read_numbers(request), heaps=request.method != "POST")
     ticked = ticked.annotate(ground_path=voices.GROUND)
     if name in PAGES:
         found = list(ticked[: voices.A_RUN])
-        return PAGES[name](request, found) if found else ask_for_ticks(request, "n")
+        return PAGES[name](request, found) if found else redirect_for_empty_selection(request, "n")
     if "n" in request.GET and request.method != "POST":
         numbers = ticked.values_list("thread__number", flat=True)[: voices.A_RUN]
         request.GET.setlist("n", list(numbers))  # type: ignore[misc]  # a copy by now
@@ -167,12 +169,12 @@ def pile(request: Request) -> HttpResponse:
             Column(_("受理时限"), lambda voice: build_deadline_cell(voice.due_at, now), sort="due_at"),
         ],
         views=[
-            ListView(_("待受理"), count=waiting.count()),
-            ListView(_("逾期"), "?flag=late", waiting.filter(late).count()),
+            ListTab(_("待受理"), count=waiting.count()),
+            ListTab(_("逾期"), "?flag=late", waiting.filter(late).count()),
         ],
         filters=[
             SearchFilter(_("诉求内容或编号"), ["words__text", "thread__number", "ticket"]),
-            ChoiceFilter("flag", _("标记"), [("late", _("逾期"))], apply=match_any(lambda _flag: late)),
+            ChoiceFilter("flag", _("标记"), [("late", _("逾期"))], apply=build_any_choice_filter(lambda _flag: late)),
             ChoiceFilter("channel", _("来源"), list(STAFF_CHANNELS.items())),
             build_place_filter(request),
             grids.build_filter(counts=False),  # a row stands for voices of several grids

@@ -25,9 +25,9 @@ from mulin.apps.voice.queries.voices import read_answer
 from mulin.core import gate
 from mulin.core.fields import TokenForm
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_action, serve_record
-from mulin.core.workbench.action_pages import requested_action
+from mulin.core.workbench.action_pages import get_requested_action
 
 NO_WAYS = ("locate", "ticket", "ticket_reply")  # actions that do not end the waiting
 
@@ -37,7 +37,7 @@ def find_voice(viewer: Viewer, number: str) -> Voice:
     rows = Voice.objects.select_related(
         "thread", "words", "place", "spot", "speaker", "speaker_group", "spoken_by", "posted__key", "petition"
     )
-    voice = gate.get(rows, viewer, "read", thread__number=number)
+    voice = gate.get_visible_or_404(rows, viewer, "read", thread__number=number)
     if not viewer.can("voice.read", voice.place_path):
         raise Http404
     return voice
@@ -58,8 +58,8 @@ def _build_context(viewer: Viewer, voice: Voice, matter: Matter | None, now: dat
     return {
         "voice": voice,
         "matter": matter,
-        "records": stands and gate.may(viewer, "voice.record", voice),
-        "rings": stands and bool(voice.telephone) and gate.may(viewer, "voice.judge", voice),
+        "records": stands and gate.has_permission(viewer, "voice.record", voice),
+        "rings": stands and bool(voice.telephone) and gate.has_permission(viewer, "voice.judge", voice),
         "sent": sent_with(voice),
         "added": added,
         "timeline": history.sort_newest_first(items),
@@ -86,9 +86,9 @@ def build_voice_record(viewer: Viewer, voice: Voice, now: datetime, **more: Any)
 
 def _list_links(viewer: Viewer, voice: Voice) -> Iterator[Link]:
     args = [voice.thread.number]
-    if voice.state == Voice.State.WAITING and gate.may(viewer, "matter.open", voice):
+    if voice.state == Voice.State.WAITING and gate.has_permission(viewer, "matter.open", voice):
         yield Link(_("登记为信访事项"), reverse("voice:petition_new", args=args), "scale", _("其他处理方式"))
-    if voice.state == Voice.State.MISTAKE or not gate.may(viewer, "voice.record", voice):
+    if voice.state == Voice.State.MISTAKE or not gate.has_permission(viewer, "voice.record", voice):
         return
     yield Link(_("代反映人补充、确认、撤回"), reverse("voice:hers", args=args), "user-round", _("整理"))
     if voice.confidential:
@@ -99,7 +99,7 @@ def _list_links(viewer: Viewer, voice: Voice) -> Iterator[Link]:
 
 
 def _find_next_step(viewer: Viewer, voice: Voice) -> str | Link:
-    if hasattr(voice, "petition") and gate.may(viewer, "matter.steer", voice.petition):
+    if hasattr(voice, "petition") and gate.has_permission(viewer, "matter.steer", voice.petition):
         return Link(_("办理信访事项"), reverse("voice:petition_desk", args=[voice.thread.number]), "scale")
     matter = _find_matter(voice)
     return (
@@ -113,7 +113,7 @@ def _list_other_ways(actions: dict[str, Action], shown: str) -> list[tuple[str, 
     return [(name, one.label) for name, one in actions.items() if one.offered and name not in {shown, *NO_WAYS}]
 
 
-@page(verb="voice.read", post=True)
+@declare_page_access(verb="voice.read", post=True)
 def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
     """Show a voice and its actions; when going through the list in turn, open the acceptance form (受理) at once."""
     viewer, now = request.viewer, timezone.now()
@@ -123,7 +123,7 @@ def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
     if what and (what in actions or request.method == "POST"):
         name_action(request, what)
     direct = ways.waits and ways.may_open and (ways.back == IN_TURN or "together" in request.GET)
-    name = requested_action(request) or ("open" if direct else "")
+    name = get_requested_action(request) or ("open" if direct else "")
     in_turn = {"in_turn": True, "back": IN_TURN, "following": ways.following} if ways.back == IN_TURN else {}
     record = build_voice_record(viewer, voice, now, ways=ways, other_ways=_list_other_ways(actions, name), **in_turn)
     if direct and name == "open":

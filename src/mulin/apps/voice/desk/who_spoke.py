@@ -10,13 +10,17 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions.intake import ANONYMOUS, Speaker
 from mulin.apps.voice.forms import LineForm
 from mulin.apps.voice.rules.doors import doors_in
-from mulin.core.access.person_lookup import by_card, lookup, shortly
+from mulin.core.access.person_lookup import (
+    find_people_by_card_or_initials,
+    find_people_by_typed_text,
+    find_scanned_or_typed_card,
+)
 from mulin.core.gate import Viewer
-from mulin.core.groups.queries import unit_named
+from mulin.core.groups.queries import find_unit_by_name
 from mulin.core.people import which
-from mulin.core.people.actions.registering import find_or_add
+from mulin.core.people.actions.registering import find_or_add_person
 from mulin.core.people.models import Person
-from mulin.core.people.queries import candidate, candidates
+from mulin.core.people.queries import build_namesake, list_visible_namesakes
 from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal
 
@@ -46,7 +50,7 @@ class _Asked(NamedTuple):
     @property
     def none_of_them(self) -> str:
         """Return the choice value that means another person of the same name."""
-        return which.another(self.name, self.form.cleaned_data["door"])
+        return which.build_none_of_them_answer(self.name, self.form.cleaned_data["door"])
 
 
 def who_spoke(form: LineForm, place: Place, viewer: Viewer, now: datetime) -> Speaker:
@@ -62,7 +66,7 @@ def who_spoke(form: LineForm, place: Place, viewer: Viewer, now: datetime) -> Sp
     name, phone = form.cleaned_data["name"].strip(), form.cleaned_data["phone"]
     if not name:
         return Speaker(phone=phone) if phone else ANONYMOUS
-    unit = unit_named(name, place)
+    unit = find_unit_by_name(name, place)
     if unit is not None:
         return Speaker(group=unit, phone=phone)
     here = _person(_Asked(form, "name", "person", place), viewer, now, phone)
@@ -73,22 +77,22 @@ def who_spoke(form: LineForm, place: Place, viewer: Viewer, now: datetime) -> Sp
 
 
 def _person(asked: _Asked, viewer: Viewer, now: datetime, phone: str = "") -> Person:
-    new = which.is_another(asked.answer, asked.name, asked.form.cleaned_data["door"])
+    new = which.is_none_of_them_answer(asked.answer, asked.name, asked.form.cleaned_data["door"])
     person = None if new else _known(asked, viewer)
     if person is None:
-        found = find_or_add(name=asked.name, place=asked.home, phone=phone, by=viewer, now=now, another=new)
+        found = find_or_add_person(name=asked.name, place=asked.home, phone=phone, by=viewer, now=now, another=new)
         person = found.person
         if person is None:
-            which.ask(asked.form, asked.question, found.candidates, other=asked.none_of_them)
+            which.add_person_choice_field(asked.form, asked.question, found.candidates, other=asked.none_of_them)
             raise Unclear
     return person
 
 
 def _with_door(asked: _Asked, viewer: Viewer) -> tuple[list[Person], bool] | None:
     """Return the resident for a name and door typed in one field, as lists print them; None for a plain name."""
-    if by_card(asked.name) or not any(doors_in(asked.name)):
+    if find_scanned_or_typed_card(asked.name) or not any(doors_in(asked.name)):
         return None
-    found, sure = lookup(asked.name, viewer)
+    found, sure = find_people_by_typed_text(asked.name, viewer)
     if not sure or len(found) != 1:
         raise Refusal(_("“%(typed)s”对不上登记。请在这里只写姓名，门牌写在“门牌”里。") % {"typed": asked.name})
     return found, True
@@ -97,17 +101,17 @@ def _with_door(asked: _Asked, viewer: Viewer) -> tuple[list[Person], bool] | Non
 def _known(asked: _Asked, viewer: Viewer) -> Person | None:
     """Return the person whose card number or initials were typed, or who was picked; None for a full name."""
     try:
-        found, sure = _with_door(asked, viewer) or shortly(asked.name, viewer, home=asked.home)
+        found, sure = _with_door(asked, viewer) or find_people_by_card_or_initials(asked.name, viewer, home=asked.home)
     except Refusal as no:
         asked.form.add_error(asked.field, str(no))
         raise Unclear from no
     if sure:
         return found[0]
-    like = [candidate(one) for one in found]
+    like = [build_namesake(one) for one in found]
     if asked.answer:
-        like = like or candidates(asked.name, asked.form.cleaned_data["community"].path, viewer=viewer)
-    person = which.chosen(asked.answer, like)
+        like = like or list_visible_namesakes(asked.name, asked.form.cleaned_data["community"].path, viewer=viewer)
+    person = which.find_chosen_person(asked.answer, like)
     if person is None and found:
-        which.ask(asked.form, asked.question, like, other=asked.none_of_them)
+        which.add_person_choice_field(asked.form, asked.question, like, other=asked.none_of_them)
         raise Unclear
     return person

@@ -12,10 +12,10 @@ from django.utils.translation import ngettext
 from mulin.apps.voice.actions.photos import MOST
 from mulin.apps.voice.actions.whereabouts import LONGEST
 from mulin.apps.voice.rules.words import fitting, tidy
-from mulin.core.fields import validating
+from mulin.core.fields import refusal_as_validation_error
 from mulin.core.groups.models import Group
 from mulin.core.people import phone
-from mulin.core.places.normal import tidy as one_line
+from mulin.core.places.normal import collapse_whitespace as one_line
 
 UNIT_READS = _("办这件事的单位会看到这些，看不到您的名字。")  # what is typed below it is marked as told so
 TELL_HER = _("请先告诉本人：办事的单位会看到这些话，看不到名字。")
@@ -45,7 +45,7 @@ class NameField(forms.CharField):
     def validate(self, value: Any) -> None:
         """Reject a value that looks like a phone number."""
         super().validate(value)
-        if value and phone.is_one(value):
+        if value and phone.looks_like_phone_number(value):
             said = _("这一栏写怎么称呼，“%(name)s”像是电话号码。")
             raise forms.ValidationError(said, code="telephone", params={"name": value})
 
@@ -64,7 +64,7 @@ class WordsField(forms.CharField):
     def validate(self, value: Any) -> None:
         """Reject text that is too long, with the length rule's own message."""
         super().validate(value)
-        with validating("long"):
+        with refusal_as_validation_error("long"):
             self.fit(value)
 
 
@@ -94,7 +94,7 @@ class WhereField(forms.CharField):
     def validate(self, value: Any) -> None:
         """Reject a location that is too long, with the length rule's own message."""
         super().validate(value)
-        with validating("long"):
+        with refusal_as_validation_error("long"):
             fitting(value, LONGEST)
 
 

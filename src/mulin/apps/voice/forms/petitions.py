@@ -10,7 +10,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.rules import petition as rules
-from mulin.core.fields import DayField, TokenForm, WholeField
+from mulin.core.fields import DayField, TokenForm, WholeNumberField
 
 
 def _text(label: Any, *, required: bool = True) -> forms.CharField:
@@ -52,7 +52,7 @@ class ExtendForm(TokenForm):
     """A form for the letter that extends a petition's deadline."""
 
     title = _("出具延期办理告知书")
-    days = WholeField(label=_("延长几天"), min_value=1, max_value=rules.STATUTORY.extra_days)
+    days = WholeNumberField(label=_("延长几天"), min_value=1, max_value=rules.STATUTORY.extra_days)
     text = _text(_("延期的理由"))
     authority = forms.CharField(label=_("哪位负责人批准的（写职务）"), max_length=80)
 
@@ -76,9 +76,9 @@ class ServeForm(TokenForm):
 class LimitsForm(forms.Form):
     """A form for local petition time limits from a date on."""
 
-    tell_days = WholeField(label=_("几天内告知是否受理"), min_value=1)
-    answer_days = WholeField(label=_("受理后几天内办结"), min_value=1)
-    extra_days = WholeField(label=_("最多延长几天"), min_value=0)
+    tell_days = WholeNumberField(label=_("几天内告知是否受理"), min_value=1)
+    answer_days = WholeNumberField(label=_("受理后几天内办结"), min_value=1)
+    extra_days = WholeNumberField(label=_("最多延长几天"), min_value=0)
     starts_on = DayField(label=_("生效日期"), initial=timezone.localdate)
     source = forms.CharField(label=_("依据"), max_length=200)
 

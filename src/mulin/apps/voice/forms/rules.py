@@ -9,12 +9,12 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.queries import categories as known
-from mulin.core.fields import DayField, WholeField
+from mulin.core.fields import DayField, WholeNumberField
 from mulin.core.groups.models import Group
 from mulin.core.places.models import Place
 
 
-class _Count(WholeField):
+class _Count(WholeNumberField):
     """A field for a whole number from 0 to 9999."""
 
     def __init__(self, **kwargs: Any) -> None:
@@ -82,7 +82,7 @@ class CategoryForm(forms.Form):
         max_length=4000,
         help_text=_("中间空一格。受理的事项还不多的时候，提示就靠这些词。"),
     )
-    order = WholeField(label=_("排在第几"), min_value=0, max_value=999)
+    order = WholeNumberField(label=_("排在第几"), min_value=0, max_value=999)
     ends_on = DayField(label=_("用到哪天为止"), required=False)
 
 

@@ -14,7 +14,7 @@ from mulin.apps.voice.forms.fields import TELL_HER, WordsField
 from mulin.apps.voice.forms.judging import JudgeForm
 from mulin.apps.voice.forms.speaking import LineForm
 from mulin.apps.voice.models import Sheet
-from mulin.core.fields import DayField, TokenForm, WholeField
+from mulin.core.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.places.models import Place
 
 YES_NO = [("no", pgettext_lazy("answer", "不要")), ("yes", _("可以"))]
@@ -45,7 +45,7 @@ class PrintForm(forms.Form):
     community = forms.ModelChoiceField(
         label=_("社区"), queryset=Place.objects.none(), empty_label=None, to_field_name="path"
     )
-    copies = WholeField(label=_("印几张"), initial=20, min_value=1, max_value=100)
+    copies = WholeNumberField(label=_("印几张"), initial=20, min_value=1, max_value=100)
 
     def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

@@ -22,7 +22,7 @@ from mulin.core.fields import DayField, PhoneField, TokenForm
 from mulin.core.people.which import LONGEST_ANSWER
 from mulin.core.places.fields import DoorField
 from mulin.core.places.models import Place
-from mulin.core.recording_field import RecordingField, WordsOrRecording, excuse_words
+from mulin.core.recording_field import RecordingField, TextareaBesideRecording, make_text_optional_if_recorded
 
 # how it reaches a worker who takes it down; what is left writes its own way down
 TAKEN_DOWN = (Channel.COUNTER, Channel.PHONE, Channel.VISIT, Channel.TALK, Channel.BOX, Channel.PAPER, Channel.GROUP)
@@ -44,7 +44,7 @@ class SayForm(TokenForm):
     recording = RecordingField()
     words = WordsField(
         label=_("您想说的话"),
-        widget=WordsOrRecording(attrs={"rows": 6}),
+        widget=TextareaBesideRecording(attrs={"rows": 6}),
         help_text=_("怎么说都行。原话只有社区工作人员看，您同意才会公开。"),
     )
     where = WhereField()
@@ -63,7 +63,7 @@ class SayForm(TokenForm):
 
     def __init__(self, *args: Any, communities: Any, known: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        excuse_words(self, "words")
+        make_text_optional_if_recorded(self, "words")
         if known:
             for name in ("community", "door", "name", "phone"):
                 del self.fields[name]
@@ -107,14 +107,14 @@ def build_words_form(label: str, readers: str = "") -> Callable[..., WordsForm]:
 class MoreForm(WordsForm):
     """A form for a speaker's supplement or recurrence report; the unit gets text and photos, never the audio."""
 
-    text = WordsField(label=_("写在这里"), widget=WordsOrRecording(attrs={"rows": 3}))
+    text = WordsField(label=_("写在这里"), widget=TextareaBesideRecording(attrs={"rows": 3}))
     recording = RecordingField()
     photos = her_photos()
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.fields["text"].help_text = UNIT_READS
-        excuse_words(self, "text")
+        make_text_optional_if_recorded(self, "text")
 
 
 class UnitSayForm(WordsForm):

@@ -11,9 +11,9 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.voice.forms.fields import UnitField
 from mulin.apps.voice.forms.working import AskForm, WhyForm
 from mulin.apps.voice.models import Matter
-from mulin.core.fields import TokenForm, validating
-from mulin.core.groups.queries import units_for
-from mulin.core.records.numbering import parse
+from mulin.core.fields import TokenForm, refusal_as_validation_error
+from mulin.core.groups.queries import list_units_for_place
+from mulin.core.records.numbering import parse_register_number
 
 
 class IntoForm(TokenForm):
@@ -24,8 +24,8 @@ class IntoForm(TokenForm):
 
     def clean_number(self) -> str:
         """Return the normalised number, rejecting one that no matter has."""
-        with validating("number"):
-            number = parse(self.cleaned_data["number"])
+        with refusal_as_validation_error("number"):
+            number = parse_register_number(self.cleaned_data["number"])
         if not Matter.objects.filter(thread__number=number).exists():
             raise forms.ValidationError(_("没有这个事项，请核对编号。"), code="unknown")
         return number
@@ -60,7 +60,7 @@ class AskAllForm(TokenForm):
     def __init__(self, *args: Any, rows: Sequence[Matter]) -> None:
         super().__init__(*args)
         paths = [row.place_path for row in rows]
-        units = [unit for unit in units_for(paths[0]) if all(_near(unit.place_path, path) for path in paths)]
+        units = [unit for unit in list_units_for_place(paths[0]) if all(_near(unit.place_path, path) for path in paths)]
         self.fields["unit"].offer(units)  # type: ignore[attr-defined]
 
 

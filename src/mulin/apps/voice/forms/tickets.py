@@ -14,7 +14,7 @@ from mulin.apps.voice.models import Voice
 from mulin.apps.voice.rules.clock import last_day
 from mulin.core.fields import ClockField, DayField, MomentField, PhoneField, TokenForm
 from mulin.core.places.models import Place
-from mulin.core.records.days import ZONE, end_of
+from mulin.core.records.days import ZONE, end_of_day
 
 
 class TicketForm(TokenForm):
@@ -40,14 +40,14 @@ class TicketForm(TokenForm):
     def read_ticket(self) -> Ticket:
         """Return the ticket of a valid form."""
         data, day = self.cleaned_data, self.cleaned_data["due_on"]
-        due = day and (datetime.combine(day, data["due_time"], ZONE) if data["due_time"] else end_of(day))
+        due = day and (datetime.combine(day, data["due_time"], ZONE) if data["due_time"] else end_of_day(day))
         return Ticket(data["ticket"], due, data["handed_at"], data["confidential"])
 
 
 def describe_ticket(voice: Voice) -> dict[str, Any]:
     """Return a voice's ticket as the initial values of `TicketForm`."""
     due = voice.ticket_due_at
-    timed = due is not None and due != end_of(last_day(due))
+    timed = due is not None and due != end_of_day(last_day(due))
     return {
         "ticket": voice.ticket,
         "handed_at": voice.handed_at,

@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.models.rules import FIRST_RULES
 from mulin.apps.voice.models.voices import Voice
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 
 
 class Matter(models.Model):
@@ -130,18 +130,18 @@ class Commitment(models.Model):
     @property
     def staff_days(self) -> str:
         """Return the due, original and requested dates as text for staff, such as "12月20日前；原定 12月12日"."""
-        parts = [_("%(day)s前") % {"day": short_day(self.due_on)}]
+        parts = [_("%(day)s前") % {"day": format_short_date(self.due_on)}]
         if self.first_on:
-            parts.append(_("原定 %(day)s") % {"day": short_day(self.first_on)})
+            parts.append(_("原定 %(day)s") % {"day": format_short_date(self.first_on)})
         if self.wanted_on and self.asks:
-            parts.append(_("申请延期到 %(due)s") % {"due": short_day(self.wanted_on)})
+            parts.append(_("申请延期到 %(due)s") % {"due": format_short_date(self.wanted_on)})
         return _("；").join(parts)
 
     @property
     def days(self) -> str:
         """Return the due date, with any earlier ones, as public text such as "答应 12月12日，现在 2027年1月20日"."""
         said = [self.first_on, self.due_on, self.wanted_on if self.asks else None]
-        days = [short_day(day) for day in said if day]
+        days = [format_short_date(day) for day in said if day]
         if len(days) == 1:
             return _("%(day)s前") % {"day": days[0]}
         told = {"first": days[0], "between": days[1], "now": days[-1]}

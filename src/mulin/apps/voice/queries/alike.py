@@ -11,7 +11,7 @@ from mulin.apps.voice.queries.open_texts import OPEN, Near, keeper
 from mulin.apps.voice.rules.words import is_wordless
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.places.queries import community_path, community_title
+from mulin.core.places.queries import get_community_path, get_community_title
 
 LEAST = 0.12  # cosine from which a text is shown; of 4,326 messages the same issue began at 0.15
 SAME = 0.4  # and from which it is most probably the same thing
@@ -49,7 +49,7 @@ class Alike:
         """Return a matter's public location, or the door from which a voice came."""
         if isinstance(self.row, Voice):
             return self.row.place.title
-        return " · ".join(part for part in (community_title(self.row.place_path), self.row.where) if part)
+        return " · ".join(part for part in (get_community_title(self.row.place_path), self.row.where) if part)
 
     @property
     def same(self) -> bool:
@@ -92,7 +92,7 @@ def alike(
     """
     if len(text.strip()) < _SHORT or is_wordless(text):
         return []
-    home = community_path(path)
+    home = get_community_path(path)
     near = keeper.find_similar(text, now=now, most=_ASKED, least=LEAST)
     wanted = {
         (one.kind, one.thread): worth
@@ -123,7 +123,7 @@ def _matters(viewer: Viewer, wanted: dict[tuple[str, int], float]) -> list[tuple
     threads = _threads(wanted, "matter")
     if not threads:
         return []
-    rows = gate.visible(
+    rows = gate.filter_visible(
         Matter.objects.filter(thread__in=threads, thread__public=True, phase__in=OPEN), viewer, "search"
     )
     return [("matter", row) for row in rows.select_related("thread", "holder")]
@@ -134,5 +134,5 @@ def _voices(viewer: Viewer, wanted: dict[tuple[str, int], float]) -> list[tuple[
     if not threads:
         return []
     rows = Voice.objects.filter(thread__in=threads, state=Voice.State.WAITING, words__shredded_at=None)
-    rows = gate.visible(rows, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
+    rows = gate.filter_visible(rows, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
     return [("voice", row) for row in rows.select_related("thread", "place", "words")]

@@ -20,7 +20,7 @@ from mulin.apps.voice.rules.matter import LIVE, fold
 from mulin.apps.voice.rules.state import Result
 from mulin.core.groups.models import Group
 from mulin.core.records.models import Entry
-from mulin.core.records.writing import told
+from mulin.core.records.writing import group_entries_by_thread
 
 Late = dict[int, tuple[datetime, str]]
 
@@ -81,7 +81,7 @@ def _late(ends: Sequence[datetime]) -> dict[datetime, Late]:
         then |= (Q(ended_at=None) | Q(ended_at__gte=until)) & Q(started_at__lt=until)
     running = Round.objects.filter(then).values("matter")
     found: dict[datetime, Late] = {until: {} for until in ends}
-    for thread, lines in told(Entry.objects.filter(thread__matter__in=running, at__lt=max(ends))):
+    for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__matter__in=running, at__lt=max(ends))):
         for until in ends:
             state = fold([line for line in lines if line.at < until])
             if state is not None and state.phase in LIVE and state.due is not None and state.due <= until:

@@ -9,7 +9,7 @@ from django.urls import reverse
 from mulin.apps.voice.models import Voice
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.meetings.beforehand import ITEM, WORDS, Sent
+from mulin.core.meetings.beforehand import ITEM, WORDS, PreMeetingInput
 from mulin.core.meetings.models import Meeting
 
 
@@ -18,9 +18,11 @@ def source_key(meeting: str, kind: str) -> str:
     return f"before:{meeting}:{kind}"
 
 
-def sent(meeting: Meeting, viewer: Viewer) -> Iterator[Sent]:
+def sent(meeting: Meeting, viewer: Viewer) -> Iterator[PreMeetingInput]:
     """Yield the voices submitted ahead of a meeting, oldest first, except withdrawn ones."""
     kinds = {source_key(meeting.thread.number, kind): kind for kind in (ITEM, WORDS)}
     rows = Voice.objects.filter(source_key__in=kinds, words__shredded_at=None).exclude(state__in=Voice.GONE)
-    for row in gate.visible(rows, viewer, "read").select_related("thread", "words").order_by("pk"):
-        yield Sent(kinds[row.source_key], row.words.text, reverse("voice:voice_desk", args=[row.thread.number]))
+    for row in gate.filter_visible(rows, viewer, "read").select_related("thread", "words").order_by("pk"):
+        yield PreMeetingInput(
+            kinds[row.source_key], row.words.text, reverse("voice:voice_desk", args=[row.thread.number])
+        )

@@ -13,8 +13,8 @@ from django.db.models import Q
 from django.utils import timezone
 
 from mulin.apps.voice.models import Category, Learnt
-from mulin.core.language import title
-from mulin.core.records.days import local_day
+from mulin.core.language import choose_localized_name
+from mulin.core.records.days import to_local_date
 from mulin.engines.text import Model, categorise
 
 KEY, IN_USE = "mulin.categories", "mulin.categories.in-use"
@@ -41,14 +41,14 @@ class Known(NamedTuple):
     @property
     def title(self) -> str:
         """Return the category's name in the active language."""
-        return title(self.name, self.name_en)
+        return choose_localized_name(self.name, self.name_en)
 
 
 def known() -> dict[str, Known]:
     """Return every current and former category by code, current ones first in form order; cached for a minute."""
     rows: dict[str, Known] | None = cache.get(KEY)
     if rows is None:
-        today = on(local_day(timezone.now()))
+        today = on(to_local_date(timezone.now()))
         codes = {row.code for row in today}
         gone = {row.code: row for row in Category.objects.filter(~Q(code__in=codes)).order_by("starts_on")}
         every = (*today, *gone.values())
@@ -119,7 +119,7 @@ class _Reader:
                     self._known = sha, Model.from_bytes(bytes(data))
             if self._known is not None and self._known[0] == sha:
                 return self._known[1]
-        words = words_of(on(local_day(timezone.now())))
+        words = words_of(on(to_local_date(timezone.now())))
         if not any(words.values()):
             return None
         mark = repr(sorted(words.items()))

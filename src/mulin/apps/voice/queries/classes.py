@@ -11,7 +11,7 @@ from django.utils.translation import ngettext
 
 from mulin.apps.voice.defaults import LOCAL
 from mulin.apps.voice.models import Matter, ResponseClass
-from mulin.core.language import title
+from mulin.core.language import choose_localized_name
 
 KEY, SECONDS = "mulin.response-classes", 60
 
@@ -35,7 +35,7 @@ def versions() -> list[ResponseClass]:
 
 def name_of(row: ResponseClass) -> str:
     """Return a response class's name in the active language."""
-    return title(row.name, row.name_en)
+    return choose_localized_name(row.name, row.name_en)
 
 
 def span_of(row: ResponseClass) -> str:

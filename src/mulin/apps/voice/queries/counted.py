@@ -13,7 +13,7 @@ from django.db.models.functions import StrIndex, Substr
 
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import Phase
-from mulin.core.records.queries import head
+from mulin.core.records.queries import get_register_head
 
 SECONDS = 60
 Sums = TypeVar("Sums")
@@ -25,7 +25,7 @@ def once(count: Callable[[], Sums], *asked: object, now: datetime) -> Sums:
 
     Only lateness changes without an entry, so a new entry shows at once and lateness within a minute.
     """
-    named = f"{head()} {asked} {now:%Y-%m-%dT%H:%M}"
+    named = f"{get_register_head()} {asked} {now:%Y-%m-%dT%H:%M}"
     key = "mulin.counted." + hashlib.sha256(named.encode()).hexdigest()
     found: Sums | None = cache.get(key)
     if found is None:
@@ -47,7 +47,7 @@ def settled(within: Q) -> dict[str, int]:
     The result is cached by the register's head alone, since no matter closes without an entry.
     """
     asked = Matter.objects.filter(within, phase=Phase.CLOSED).order_by().values_list("outcome").annotate(n=Count("pk"))
-    now = head()
+    now = get_register_head()
     if not now:
         return dict(asked)
     key = "mulin.settled." + hashlib.sha256(f"{now} {within}".encode()).hexdigest()

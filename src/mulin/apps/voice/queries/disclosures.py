@@ -8,10 +8,10 @@ from django.db.models import QuerySet
 from django.db.models.functions import Coalesce
 
 from mulin.apps.voice.models import Voice
-from mulin.core.exports import Disclosure, uuids_in
+from mulin.core.exports import Disclosure, iter_column_uuids
 
 
 def disclosed_by(voices: Iterable[Voice], purpose: str, *, field: str) -> Disclosure:
     """Build the disclosure for these voices' speakers; an unregistered one is logged under the voice's uuid."""
     rows = voices if isinstance(voices, QuerySet) else Voice.objects.filter(pk__in=[voice.pk for voice in voices])
-    return Disclosure(uuids_in(rows, Coalesce("speaker__uuid", "uuid")), field, purpose)
+    return Disclosure(iter_column_uuids(rows, Coalesce("speaker__uuid", "uuid")), field, purpose)

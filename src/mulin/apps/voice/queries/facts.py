@@ -13,7 +13,7 @@ from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import categories as known
 from mulin.apps.voice.rules.matter import JUDGING, Phase
 from mulin.core.places.models import Place
-from mulin.core.places.queries import communities, community_path, street
+from mulin.core.places.queries import find_subdistrict, get_community_path, list_communities
 
 RUNNING, JUDGED, CLOSED = "running", "judging", "closed"
 CHUNK = 500
@@ -31,7 +31,7 @@ def moment(at: datetime | None) -> str | None:
 
 def homes() -> dict[str, Place]:
     """Return the sub-district and its communities by place path."""
-    return {row.path: row for row in (street(), *communities()) if row is not None}
+    return {row.path: row for row in (find_subdistrict(), *list_communities()) if row is not None}
 
 
 def _state(matter: Matter) -> str:
@@ -45,7 +45,7 @@ def facts(matter: Matter, near: dict[str, Place]) -> dict[str, Any]:
 
     The location is given only down to the community: a door or building could identify the speaker.
     """
-    home = community_path(matter.place_path)
+    home = get_community_path(matter.place_path)
     place, holder = near.get(home), matter.holder
     return {
         "number": matter.thread.number,

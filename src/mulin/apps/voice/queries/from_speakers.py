@@ -21,10 +21,10 @@ from mulin.apps.voice.models import Correction, Evaluation, Matter, Voice
 from mulin.apps.voice.queries.locating import beside
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, REPORT_RECORDING, RESIDENT_PHOTO_ROLES
 from mulin.apps.voice.rules.doors import doors_in
-from mulin.core.places.geometry import degrees
+from mulin.core.places.geometry import format_degrees
 from mulin.core.places.models import Kind
-from mulin.core.places.normal import name_key
-from mulin.core.places.queries import without_door
+from mulin.core.places.normal import build_name_key
+from mulin.core.places.queries import coarsen_to_building
 from mulin.core.records.models import Attachment
 
 VOICES = 50  # of a matter that its page reads
@@ -81,12 +81,14 @@ def _voices(matter: int) -> QuerySet[Voice]:
 
 def _spots(voices: Iterable[Voice]) -> Iterator[Spot]:
     for voice in voices:
-        point = f"{degrees(voice.lat_e7)},{degrees(voice.lon_e7)}" if voice.lat_e7 and voice.lon_e7 else ""
+        point = (
+            f"{format_degrees(voice.lat_e7)},{format_degrees(voice.lon_e7)}" if voice.lat_e7 and voice.lon_e7 else ""
+        )
         if voice.where or voice.spot or point:
             near = beside((voice.lon_e7, voice.lat_e7)) if voice.lat_e7 and voice.lon_e7 else ""
             name, at_home = "", False
             if voice.spot:
-                name = "" if name_key(voice.spot.title) in name_key(voice.where) else voice.spot.title
+                name = "" if build_name_key(voice.spot.title) in build_name_key(voice.where) else voice.spot.title
                 at_home = voice.spot.kind == Kind.DOOR and voice.spot_id == voice.place_id
             yield Spot(voice.where, name, at_home, point, near)
 
@@ -199,6 +201,6 @@ def from_her(voice: Voice, matter: Matter | None) -> list[Added]:
 def public_place(voice: Voice) -> str:
     """Return the name of the known place that a voice is about, at most a building; never the speaker's text."""
     if voice.spot is not None:
-        return without_door(voice.spot).title
+        return coarsen_to_building(voice.spot).title
     at_her_door = any(door.matches_path(voice.place_path) for door in doors_in(voice.where))
-    return without_door(voice.place).title if at_her_door else ""
+    return coarsen_to_building(voice.place).title if at_her_door else ""

@@ -18,7 +18,7 @@ from mulin.apps.voice.queries.timeline import Told
 from mulin.apps.voice.rules import clock
 from mulin.apps.voice.rules.pausing import PAUSES
 from mulin.core.groups.queries import NAMES
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.workbench import TimelineItem
 
 
@@ -99,7 +99,7 @@ def _read_fact(facts: dict[str, Any], name: str) -> object:
     if name == "why":
         return PAUSES[facts["reason"]]
     if name in {"due", "was", "until"}:
-        return short_day(date.fromisoformat(facts[name]))
+        return format_short_date(date.fromisoformat(facts[name]))
     return NAMES.translate_name(facts[name]) if name.endswith("_name") else facts[name]
 
 

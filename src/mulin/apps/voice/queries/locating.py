@@ -7,11 +7,11 @@ from collections.abc import Iterable
 from enum import StrEnum
 
 from mulin.core import gate
-from mulin.core.gate import PASSER_BY
-from mulin.core.places.geometry import Point, contains, read_shape
+from mulin.core.gate import ANONYMOUS
+from mulin.core.places.geometry import Point, is_point_in_polygons, parse_geojson_outline
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import name_key
-from mulin.core.places.queries import by_address, communities, full_address
+from mulin.core.places.normal import build_name_key
+from mulin.core.places.queries import find_place_by_address, format_full_address, list_communities
 
 AROUND = 10_000  # units of 1e-7 degree: about a hundred metres
 _BESIDE = re.compile(r"(?:的?(?:门口|门前|楼下|楼道里?|楼顶|电梯里?))$")  # still that house
@@ -21,7 +21,7 @@ _FLOOR = re.compile(r"\s*[\d一二三四五六七八九十]+\s*楼\s*")  # 三�
 def spot_named(community: str, text: str) -> Place | None:
     """Return the compound, building or door that a text names within a community (3幢门口 is 3幢), or None."""
     written = dict.fromkeys((text, _BESIDE.sub("", text)))
-    found = next((found for one in written if one.strip() and (found := by_address(community, one))), None)
+    found = next((found for one in written if one.strip() and (found := find_place_by_address(community, one))), None)
     floor = any(map(_FLOOR.fullmatch, written))
     return None if found and floor and not _FLOOR.fullmatch(found.name) else found
 
@@ -33,7 +33,7 @@ def beside(point: Point) -> str:
         kind=Kind.BUILDING, lat_e7__range=(lat - AROUND, lat + AROUND), lon_e7__range=(lon - AROUND, lon + AROUND)
     )
     found = min(near, key=lambda one: ((one.lat_e7 or 0) - lat) ** 2 + ((one.lon_e7 or 0) - lon) ** 2, default=None)
-    return full_address(found) if found else ""
+    return format_full_address(found) if found else ""
 
 
 class Sure(StrEnum):
@@ -46,15 +46,17 @@ class Sure(StrEnum):
 
 def _around(point: Point, rows: Iterable[Place]) -> Place | None:
     """Return the first of the places whose outline contains the point, or None."""
-    return next((row for row in rows if row.shape and contains(read_shape(row.shape), point)), None)
+    return next(
+        (row for row in rows if row.shape and is_point_in_polygons(parse_geojson_outline(row.shape), point)), None
+    )
 
 
 def _named(text: str, rows: Iterable[Place]) -> tuple[Place, str] | None:
     """Return the community that a written address names, with the rest of the address."""
-    key = name_key(text)
+    key = build_name_key(text)
     for row in rows:
         for name in sorted({row.name, row.name.removesuffix("社区"), row.name.removesuffix("村")}, key=len)[::-1]:
-            short = name_key(name)
+            short = build_name_key(name)
             if len(short) > 1 and short in key:
                 return row, key.replace(short, "", 1).removeprefix("社区").strip("，, ")
     return None
@@ -67,18 +69,18 @@ def locate(street: Place, *, point: Point | None, address: str, address_id: str)
     accepted, because doors are not public.
     """
     if address_id:
-        rows = gate.visible(Place.objects.filter(path=address_id.strip("/")[:119] + "/"), PASSER_BY, "read")
+        rows = gate.filter_visible(Place.objects.filter(path=address_id.strip("/")[:119] + "/"), ANONYMOUS, "read")
         found = rows.first()
         if found is not None:
             return found, Sure.PLACE
-    known = list(communities())
+    known = list(list_communities())
     home = _around(point, known) if point else None
     rest = address
     named = _named(address, known) if address else None
     if named is not None and home in {None, named[0]}:
         home, rest = named
     if home is not None:
-        return (by_address(home.path, rest) if rest else None) or home, Sure.PLACE
+        return (find_place_by_address(home.path, rest) if rest else None) or home, Sure.PLACE
     if point is not None:
         return street, Sure.PLACE if _around(point, [street]) else Sure.OUTSIDE
     return street, Sure.UNKNOWN

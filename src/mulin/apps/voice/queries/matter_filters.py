@@ -11,7 +11,7 @@ from mulin.apps.voice.models import Commitment, Matter, Round, VoiceLink
 from mulin.apps.voice.queries.matters import in_state
 from mulin.apps.voice.rules.matter import LIVE, Outcome, Phase
 from mulin.core.gate import Viewer
-from mulin.core.records.days import end_of, local_day, midnight
+from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 from mulin.core.records.models import Entry
 
 HOTLINE = "hotline"  # the source of what came with the number of a ticket
@@ -98,8 +98,8 @@ def count_by_unit(rows: QuerySet[Matter], spans: list[tuple[date | None, date | 
     counts = {
         f"span_{n}": Count(
             "pk",
-            filter=(Q(opened_at__gte=midnight(first)) if first else Q())
-            & (Q(opened_at__lt=end_of(last)) if last else Q()),
+            filter=(Q(opened_at__gte=start_of_day(first)) if first else Q())
+            & (Q(opened_at__lt=end_of_day(last)) if last else Q()),
         )
         for n, (first, last) in enumerate(spans)
     }
@@ -113,8 +113,10 @@ def count_by_unit(rows: QuerySet[Matter], spans: list[tuple[date | None, date | 
 
 def count_by_week(rows: QuerySet[Matter], weeks: int, now: datetime) -> list[int]:
     """Count the matters opened in each of the last full weeks, oldest first."""
-    today = local_day(now)
-    mondays = [midnight(date.fromordinal(today.toordinal() - today.weekday() - 7 * n)) for n in range(weeks, -1, -1)]
+    today = to_local_date(now)
+    mondays = [
+        start_of_day(date.fromordinal(today.toordinal() - today.weekday() - 7 * n)) for n in range(weeks, -1, -1)
+    ]
     counts = {
         f"week_{n}": Count("pk", filter=Q(opened_at__gte=mondays[n], opened_at__lt=mondays[n + 1]))
         for n in range(weeks)

@@ -25,14 +25,14 @@ from mulin.apps.voice.rules.clock import Nearness
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Outcome, Phase
 from mulin.apps.voice.rules.rounds import SAY_AGAIN_DAYS
 from mulin.core import gate
-from mulin.core.gate import PASSER_BY, Viewer
+from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.models import Group
-from mulin.core.language import deadline, short_day, title
-from mulin.core.places.queries import community_title
+from mulin.core.language import choose_localized_name, format_deadline, format_short_date
+from mulin.core.places.queries import get_community_title
 from mulin.core.records import search as search_index
-from mulin.core.records.days import end_of, local_day, midnight
+from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 from mulin.core.records.models import Thread
-from mulin.core.records.queries import with_head
+from mulin.core.records.queries import annotate_register_head
 
 ROWS = 20
 NUMBER = re.compile(r"[A-Za-z]{2,8}-\d")  # how a register number begins
@@ -75,8 +75,8 @@ _STATES = {
 
 def week_end(now: datetime) -> datetime:
     """Return the midnight at the end of this week's Sunday."""
-    today = local_day(now)
-    return midnight(today + timedelta(days=7 - today.weekday()))
+    today = to_local_date(now)
+    return start_of_day(today + timedelta(days=7 - today.weekday()))
 
 
 def in_state(state: str, now: datetime, week_ends: datetime | None = None) -> Q:
@@ -98,12 +98,14 @@ def search_matters(rows: QuerySet[Matter], text: str) -> QuerySet[Matter]:
     for number in filter(NUMBER.match, words):
         rows = rows.filter(thread__number__icontains=number)
     said = " ".join(word for word in words if not NUMBER.match(word))
-    return search_index.matching(rows, search.MATTER, said) if said else rows
+    return search_index.filter_by_search(rows, search.MATTER, said) if said else rows
 
 
 def matters(viewer: Viewer, filters: Filters, *, now: datetime) -> QuerySet[Matter]:
     """Return the filtered matters that the viewer may see: running ones by deadline, otherwise newest first."""
-    rows = gate.visible(Matter.objects.exclude(phase=Phase.MERGED), viewer, "list").filter(in_state(filters.state, now))
+    rows = gate.filter_visible(Matter.objects.exclude(phase=Phase.MERGED), viewer, "list").filter(
+        in_state(filters.state, now)
+    )
     if filters.place_path:
         rows = rows.filter(place_path__below=filters.place_path)
     if filters.category:
@@ -141,7 +143,7 @@ class Row(NamedTuple):
     @property
     def community(self) -> str:
         """Return the name of the matter's community."""
-        return community_title(self.place_path)
+        return get_community_title(self.place_path)
 
     @property
     def end(self) -> datetime | None:
@@ -150,7 +152,7 @@ class Row(NamedTuple):
 
     def with_commitment_deadline(self, day: date, now: datetime) -> Row:
         """Return a copy of the row with one commitment's due date as its deadline."""
-        end = end_of(day)
+        end = end_of_day(day)
         return self._replace(nearness=clock.nearness(end, start=self.opened_at, now=now), due=last_moment(end))
 
 
@@ -167,7 +169,9 @@ def told(rows: Iterable[tuple[Any, ...]], *, now: datetime) -> list[Row]:
     found = []
     for *shown, start, end, holder, english, path in rows:
         nearness, how_far = clock.nearness(end, start=start, now=now), step.step(*shown[2:4])
-        found.append(Row._make((*shown, title(holder, english), nearness, last_moment(end), how_far, path)))
+        found.append(
+            Row._make((*shown, choose_localized_name(holder, english), nearness, last_moment(end), how_far, path))
+        )
     return found
 
 
@@ -180,12 +184,12 @@ def rows_of(matters: QuerySet[Matter] | Page[Matter], *, now: datetime) -> list[
 @cache
 def _readable() -> QuerySet[Matter]:
     """Return the base queryset for matter pages, built once because of its subqueries; only copies are run."""
-    return with_head(Matter.objects.select_related(*WHOLE).annotate(watched=urging.watched()))
+    return annotate_register_head(Matter.objects.select_related(*WHOLE).annotate(watched=urging.watched()))
 
 
 def by_number(number: str) -> Matter | None:
     """Return the publicly readable matter with this number, or None."""
-    return next(iter(gate.visible(_readable().filter(thread__number=number), PASSER_BY, "read")), None)
+    return next(iter(gate.filter_visible(_readable().filter(thread__number=number), ANONYMOUS, "read")), None)
 
 
 class Step(NamedTuple):
@@ -197,7 +201,7 @@ class Step(NamedTuple):
 
 
 def last_day(end: datetime | None) -> str:
-    return deadline(end)
+    return format_deadline(end)
 
 
 def _taken_step(matter: Matter, phase: Phase) -> Step:
@@ -218,7 +222,7 @@ def _work_step(matter: Matter, phase: Phase) -> Step:
         return Step(_("办不了"), _("已说明原因"), "done")
     note = _("最迟 %(day)s") % {"day": last_day(matter.due_at)} if matter.due_at else ""
     if matter.proposal:
-        note += _("；有一项想改到 %(day)s，社区还没同意") % {"day": short_day(matter.proposal)}
+        note += _("；有一项想改到 %(day)s，社区还没同意") % {"day": format_short_date(matter.proposal)}
     if phase in {Phase.DONE, Phase.CLOSED}:
         return Step(_("办完了"), "", "done")
     if phase in {Phase.ACCEPTED, Phase.PROMISED}:
@@ -246,7 +250,7 @@ def steps(matter: Matter, lines: Sequence[Told] = ()) -> list[Step]:
     heard = next((line.heard_at for line in lines if line.heard_at), matter.opened_at)
     phase = Phase(matter.phase)
     return [
-        Step(_("听到了"), short_day(local_day(heard)), "done"),
+        Step(_("听到了"), format_short_date(to_local_date(heard)), "done"),
         _taken_step(matter, phase),
         _work_step(matter, phase),
         _judged_step(matter, phase),
@@ -344,8 +348,8 @@ def matter_page(matter: Matter, *, now: datetime, voices: Sequence[Voice] | None
         category=categories.name(matter.category),
         klass=classes.told(matter),
         share=(matter.judged_yes, matter.judged_count, matter.speaker_count),
-        place_name=" · ".join(part for part in (community_title(matter.place_path), matter.where) if part),
-        today=local_day(now),
+        place_name=" · ".join(part for part in (get_community_title(matter.place_path), matter.where) if part),
+        today=to_local_date(now),
         handover=Group.objects.get(uuid=matter.handover).name if matter.handover else "",
     )
 

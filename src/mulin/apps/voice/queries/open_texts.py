@@ -22,7 +22,7 @@ from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
 from mulin.apps.voice.rules.words import is_wordless
 from mulin.core.records import queries
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Chain, Entry
 from mulin.core.records.writing import REGISTER
 from mulin.engines.text import Index
@@ -115,7 +115,7 @@ class Keeper:
     def find_similar(self, text: str, *, now: datetime, most: int, least: float) -> list[Near]:
         """Return the open texts most similar to a text; empty while the first index is still being built."""
         with self._lock:
-            self._catch_up_with_register(local_day(now))
+            self._catch_up_with_register(to_local_date(now))
             if self._memory is None:
                 return []
             found = self._memory.index.similar(text, most, least=least)
@@ -133,7 +133,7 @@ class Keeper:
 
     def _catch_up_with_register(self, day: date) -> None:
         memory = self._memory
-        if memory is not None and memory.day == day and memory.head == queries.head():
+        if memory is not None and memory.day == day and memory.head == queries.get_register_head():
             return
         seq, head = _register()
         if memory is not None and memory.day == day:

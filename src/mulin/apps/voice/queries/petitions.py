@@ -16,10 +16,10 @@ from mulin.core import gate
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import RoleGrant
 from mulin.core.gate import Viewer
-from mulin.core.language import short_day
-from mulin.core.places.queries import prefixes
+from mulin.core.language import format_short_date
+from mulin.core.places.queries import list_path_prefixes
 from mulin.core.records.models import Sealed
-from mulin.core.records.writing import Line
+from mulin.core.records.writing import EntryData
 
 HANDLE = "matter.steer"
 
@@ -34,7 +34,7 @@ def staff(voice: Voice, verb: str, today: date) -> dict[str, str]:
     """Return the names, by reference, of the staff who hold a permission at a voice's place."""
     roles = [code for code, role in ROLES.items() if verb in role.verbs]
     grants = RoleGrant.objects.current(today).filter(
-        role__in=roles, login__is_active=True, place__path__in=prefixes(voice.place_path)
+        role__in=roles, login__is_active=True, place__path__in=list_path_prefixes(voice.place_path)
     )
     return {
         f"login:{uuid}": name for uuid, name in grants.order_by("pk").values_list("login__uuid", "login__display_name")
@@ -43,11 +43,11 @@ def staff(voice: Voice, verb: str, today: date) -> dict[str, str]:
 
 def at_desk(viewer: Viewer) -> QuerySet[Petition]:
     """Return the petitions that the viewer handles, nearest deadline first."""
-    rows = gate.visible(Petition.objects.select_related("voice__thread"), viewer, "desk")
+    rows = gate.filter_visible(Petition.objects.select_related("voice__thread"), viewer, "desk")
     return rows.order_by("voice__state", F("due_on").asc(nulls_last=True), "-pk")
 
 
-def sealed_in(lines: Sequence[Line]) -> QuerySet[Sealed]:
+def sealed_in(lines: Sequence[EntryData]) -> QuerySet[Sealed]:
     """Return the sealed texts of the petition letters and hotline replies among these entries."""
     written = (line for line in lines if line.verb in rules.LETTERS or (line.verb == SAVED and line.payload))
     return Sealed.objects.filter(uuid__in=[line.payload["text"]["sealed"] for line in written])
@@ -67,8 +67,11 @@ class Letter:
     late: int = 0
 
 
-def _paragraphs(line: Line, text: str, state: rules.State) -> list[str]:
-    facts = line.payload | {"day": short_day(state.answer_by or state.since, date.min), "review": rules.REVIEW_DAYS}
+def _paragraphs(line: EntryData, text: str, state: rules.State) -> list[str]:
+    facts = line.payload | {
+        "day": format_short_date(state.answer_by or state.since, date.min),
+        "review": rules.REVIEW_DAYS,
+    }
     before, after = {
         rules.ACCEPTED: (_("您提出的信访事项，我们已经受理。"), _("我们将在%(day)s前办结，并书面答复您。")),
         rules.DECLINED: (_("您提出的信访事项，我们不予受理，理由是："), _("请您向%(authority)s提出。")),
@@ -88,7 +91,7 @@ def _paragraphs(line: Line, text: str, state: rules.State) -> list[str]:
     return [before, *filter(str.strip, text.splitlines()), after % facts]
 
 
-def letters(lines: Sequence[Line]) -> list[Letter]:
+def letters(lines: Sequence[EntryData]) -> list[Letter]:
     """Rebuild a petition's letters from its entries, as they were issued, oldest first."""
     gone = _("（这段文字已经删除。）")
     texts = {str(row.uuid): gone if row.shredded_at else row.text for row in sealed_in(lines)}

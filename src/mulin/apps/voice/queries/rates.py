@@ -13,7 +13,7 @@ from django.db.models import Count, F, Q, QuerySet, Value
 from mulin.apps.voice.models import RateRule, Round
 from mulin.apps.voice.queries import as_of
 from mulin.apps.voice.queries.counted import community
-from mulin.apps.voice.rules.rates import LEAST, Rate, Which
+from mulin.apps.voice.rules.rates import MIN_SAMPLE_SIZE, Rate, Which
 from mulin.apps.voice.rules.state import Result
 
 KEY, SECONDS = "mulin.rate-rules", 60
@@ -52,7 +52,7 @@ def least_on(day: date) -> int:
     if rows is None:
         rows = list(RateRule.objects.order_by("starts_on").values_list("starts_on", "least"))
         cache.set(KEY, rows, SECONDS)
-    return next((least for start, least in reversed(rows) if start <= day), LEAST)
+    return next((least for start, least in reversed(rows) if start <= day), MIN_SAMPLE_SIZE)
 
 
 def _narrowed(narrow: Narrow, column: str) -> QuerySet[Round]:

@@ -24,10 +24,10 @@ from mulin.apps.voice.queries.paging import part
 from mulin.apps.voice.rules.geo_services import OF_ITS_OWN, SERVICES, Service, told
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core import gate
-from mulin.core.gate import PASSER_BY
+from mulin.core.gate import ANONYMOUS
 from mulin.core.places.geometry import E7
 from mulin.core.places.models import Place
-from mulin.core.places.queries import community_path
+from mulin.core.places.queries import get_community_path
 
 OPEN, CLOSED = "open", "closed"
 ENDED = (Voice.State.ANSWERED, Voice.State.REFERRED, Voice.State.MISTAKE)
@@ -79,7 +79,7 @@ def _links(**matter: Any) -> Exists:
 
 
 def _changed_since(at: datetime) -> Q:
-    seen = gate.visible(Matter.objects.filter(thread__changed_at__gte=at), PASSER_BY, "export")
+    seen = gate.filter_visible(Matter.objects.filter(thread__changed_at__gte=at), ANONYMOUS, "export")
     return Q(thread__changed_at__gte=at) | Q(_links(matter__in=seen))
 
 
@@ -104,16 +104,18 @@ def shown(rows: QuerySet[Voice], *, start: int = 0, stop: int | None = None) -> 
     """Serialize voices as Open311 service requests, in three queries for any number."""
     found = list(part(rows, start, stop) if stop is not None else rows)
     links = VoiceLink.objects.filter(voice__in=[row.pk for row in found], undone_at=None)
-    seen = gate.visible(Matter.objects.all(), PASSER_BY, "export")
+    seen = gate.filter_visible(Matter.objects.all(), ANONYMOUS, "export")
     links = links.filter(matter__in=seen).select_related("matter__thread", "matter__holder")
     matters = {link.voice_id: link.matter for link in links}
     homes = _homes(found)
-    return [_shown(row, matters.get(row.pk), homes.get(community_path(row.place_path))) for row in found]
+    return [_shown(row, matters.get(row.pk), homes.get(get_community_path(row.place_path))) for row in found]
 
 
 def _homes(rows: Iterable[Voice]) -> dict[str, Place]:
-    paths = {community_path(row.place_path) for row in rows}
-    return {place.path: place for place in gate.visible(Place.objects.filter(path__in=paths), PASSER_BY, "export")}
+    paths = {get_community_path(row.place_path) for row in rows}
+    return {
+        place.path: place for place in gate.filter_visible(Place.objects.filter(path__in=paths), ANONYMOUS, "export")
+    }
 
 
 def _shown(voice: Voice, matter: Matter | None, home: Place | None) -> dict[str, Any]:

@@ -10,8 +10,8 @@ from mulin.apps.voice.models import Evaluation, Voice
 from mulin.apps.voice.queries.voices import to_ask
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core.gate import Viewer
-from mulin.core.records.days import local_day, midnight
-from mulin.core.records.owed import last_moment
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.records.owed import build_last_second_expression
 
 REST = timedelta(hours=1)  # before somebody who did not answer is rung again in turn
 
@@ -20,7 +20,7 @@ def to_ring(viewer: Viewer, *, now: datetime) -> QuerySet[Voice]:
     """Return the call list: due call-backs first, then by deadline; later call-backs and refusals last."""
     this_round = Q(links__rung_round=F("links__matter__round"))
     rows = to_ask(viewer).annotate(
-        last_day=last_moment("links__matter__window_ends"),
+        last_day=build_last_second_expression("links__matter__window_ends"),
         **{
             name: Case(When(this_round, then=f"links__{name}"))
             for name in ("tries", "rung_at", "ring_at", "declined_at")
@@ -47,7 +47,7 @@ def in_turn(viewer: Viewer, *, now: datetime) -> QuerySet[Voice]:
 def judged_today(viewer: Viewer, *, now: datetime) -> QuerySet[Evaluation]:
     """Return the evaluations that the viewer recorded today, latest first."""
     rows = Evaluation.objects.filter(viewer.build_scope_filter("voice.judge", "voice__place_path"), by=viewer.ref)
-    rows = rows.filter(at__gte=midnight(local_day(now))).exclude(voice__state__in=Voice.GONE)
+    rows = rows.filter(at__gte=start_of_day(to_local_date(now))).exclude(voice__state__in=Voice.GONE)
     return rows.select_related("voice__thread", "voice__speaker", "matter", "comment").order_by("-pk")
 
 
@@ -59,13 +59,17 @@ def on_call_list(viewer: Viewer, *, now: datetime) -> Q:
     """
     still_open = Q(matter__phase__in=[*JUDGING], round=F("matter__round"))
     written = Evaluation.objects.filter(viewer.build_scope_filter("voice.judge", "voice__place_path"), by=viewer.ref)
-    written = written.filter(still_open | Q(at__gte=midnight(local_day(now)))).exclude(voice__state__in=Voice.GONE)
+    written = written.filter(still_open | Q(at__gte=start_of_day(to_local_date(now)))).exclude(
+        voice__state__in=Voice.GONE
+    )
     return Q(pk__in=to_ask(viewer).order_by().values("pk")) | Q(pk__in=written.values("voice"))
 
 
 def recently_listed(viewer: Viewer, number: str, *, now: datetime) -> Voice | None:
     """Return a voice if a call list loaded earlier today may show it: its matter is, or was today, evaluated."""
-    judged = Q(links__matter__phase__in=[*JUDGING]) | Q(links__matter__evaluations__at__gte=midnight(local_day(now)))
+    judged = Q(links__matter__phase__in=[*JUDGING]) | Q(
+        links__matter__evaluations__at__gte=start_of_day(to_local_date(now))
+    )
     rows = Voice.objects.filter(
         viewer.build_scope_filter("voice.judge"), judged, links__undone_at=None, thread__number=number
     )

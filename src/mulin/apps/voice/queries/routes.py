@@ -15,12 +15,12 @@ from mulin.apps.voice.models import Route
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.routing import choose
 from mulin.core import shared_cache
-from mulin.core.groups.models import Group, Kind
+from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import NAMES as UNITS
-from mulin.core.groups.queries import office_of_street
+from mulin.core.groups.queries import get_subdistrict_office
 from mulin.core.places.models import Place
 from mulin.core.places.queries import NAMES as PLACES
-from mulin.core.places.queries import communities
+from mulin.core.places.queries import list_communities
 
 KEY, SECONDS = "mulin.routes", 60
 Reason = Mapping[str, str]  # "by" says what decided; the rest are its values
@@ -124,7 +124,7 @@ def _why(route: Known | None, category: str, office: Group) -> Reason:
 def suggestions(path: str, categories: Iterable[str], *, units: Sequence[Group], day: date) -> dict[str, Suggestion]:
     """Return the suggested unit at a place for each category; the office where no route applies."""
     near = {str(unit.uuid): unit for unit in units}
-    office = next((unit for unit in units if unit.kind == Kind.OFFICE), None) or office_of_street()
+    office = next((unit for unit in units if unit.kind == GroupKind.OFFICE), None) or get_subdistrict_office()
     ways = [way for way in in_force(day) if way.unit in near]
     found = {}
     for code in categories:
@@ -135,7 +135,7 @@ def suggestions(path: str, categories: Iterable[str], *, units: Sequence[Group],
 
 def gaps(categories: Iterable[tuple[str, object]], *, day: date) -> list[Gap]:
     """Return the categories for which some communities have no responsible unit."""
-    ways, places = in_force(day), list(communities())
+    ways, places = in_force(day), list(list_communities())
     found = []
     for code, name in categories:
         missing = [place for place in places if choose(ways, place.path, code) is None]

@@ -15,8 +15,8 @@ from mulin.apps.voice.rules.words import is_quoted_from
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.core.places.normal import as_walked
-from mulin.core.places.queries import community_path, community_title, full_address
+from mulin.core.places.normal import build_natural_sort_key
+from mulin.core.places.queries import format_full_address, get_community_path, get_community_title
 from mulin.core.refusals import Refusal
 
 SIGNS = 8
@@ -33,7 +33,7 @@ def written(text: str) -> str:
 
 def sheet_of(text: str, viewer: Viewer) -> Sheet:
     """Return the paper form with a typed or scanned code, or raise a refusal."""
-    rows = gate.visible(Sheet.objects.select_related("place", "voice__thread"), viewer, "type")
+    rows = gate.filter_visible(Sheet.objects.select_related("place", "voice__thread"), viewer, "type")
     found = rows.filter(code=written(text)).first()
     if found is None:
         raise Refusal(_("没有这张表。请对着二维码下面的 8 个字再看一遍；公用的空白表上只有 ML 开头的编号。"))
@@ -42,7 +42,7 @@ def sheet_of(text: str, viewer: Viewer) -> Sheet:
 
 def runs(viewer: Viewer) -> list[dict[str, Any]]:
     """Count the paper forms printed and typed back in, per form type and community."""
-    rows = gate.visible(Sheet.objects.all(), viewer, "list").values("place", "form")
+    rows = gate.filter_visible(Sheet.objects.all(), viewer, "list").values("place", "form")
     counted = rows.annotate(printed=Count("pk"), back=Count("pk", filter=Q(typed_at__isnull=False)))
     found = list(counted.order_by("place__name", "place", "form")[:MOST])
     names, places = dict(Sheet.Form.choices), Place.objects.in_bulk([row["place"] for row in found])
@@ -51,19 +51,19 @@ def runs(viewer: Viewer) -> list[dict[str, Any]]:
 
 def latest(viewer: Viewer) -> QuerySet[Sheet]:
     """Return the paper forms that the viewer typed in, latest first."""
-    rows = gate.visible(Sheet.objects.filter(typed_by=viewer.ref), viewer, "list")
+    rows = gate.filter_visible(Sheet.objects.filter(typed_by=viewer.ref), viewer, "list")
     return rows.order_by("-typed_at", "-pk")
 
 
 def _at_a_door(voice: Voice) -> bool:
-    return voice.place_path.count("/") > max(community_path(voice.place_path).count("/"), 1)
+    return voice.place_path.count("/") > max(get_community_path(voice.place_path).count("/"), 1)
 
 
 def door_of(voice: Voice) -> str:
     """Return the address within its community to which a voice's receipt is delivered; empty if none was given."""
     if not _at_a_door(voice):
         return voice.address
-    return full_address(voice.place).removeprefix(f"{community_title(voice.place_path)} ")
+    return format_full_address(voice.place).removeprefix(f"{get_community_title(voice.place_path)} ")
 
 
 def subjects(voices: Sequence[Voice]) -> dict[int, str]:
@@ -89,6 +89,6 @@ def round_of(numbers: Iterable[str], *, named_only: bool) -> list[str]:
 
     def order(voice: Voice) -> tuple[int, list[str], int]:
         rank = 0 if _at_a_door(voice) else 1 if voice.address else 2
-        return rank, as_walked(voice.place_path + (voice.address if rank else "")), voice.pk
+        return rank, build_natural_sort_key(voice.place_path + (voice.address if rank else "")), voice.pk
 
     return [voice.thread.number for voice in sorted(rows, key=order)]

@@ -7,30 +7,34 @@ from collections.abc import Sequence
 
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules import matter as rules
-from mulin.core.access.queries import logins_of, works_for
+from mulin.core.access.queries import list_employing_units, list_login_refs
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.people.phone import digits
-from mulin.core.places.normal import name_key
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import lines_of
+from mulin.core.people.phone import extract_phone_digits
+from mulin.core.places.normal import build_name_key
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import load_thread_entries
 
 
 def registered_as(voices: Sequence[Voice]) -> dict[int, list[Person]]:
     """Return each voice's possible speakers by voice key; an unlinked voice matches by name and phone number."""
-    signs = {one.pk: (name_key(one.speaker_name), digits(one.speaker_phone)) for one in voices if not one.speaker}
+    signs = {
+        one.pk: (build_name_key(one.speaker_name), extract_phone_digits(one.speaker_phone))
+        for one in voices
+        if not one.speaker
+    }
     names = {name for name, phone in signs.values() if name and phone}
     people = defaultdict(list)
     for person in Person.objects.filter(name_key__in=names).exclude(phone="") if names else ():
-        people[person.name_key, digits(person.phone)].append(person)
+        people[person.name_key, extract_phone_digits(person.phone)].append(person)
     return {one.pk: [one.speaker] if one.speaker else people[signs[one.pk]] for one in voices}
 
 
 def _involved(people: list[Person], groups: set[str], matter: Matter, state: rules.Matter | None) -> bool:
-    groups = groups | (works_for(people, since=local_day(matter.opened_at)) if people else set())
+    groups = groups | (list_employing_units(people, since=to_local_date(matter.opened_at)) if people else set())
     if groups and state is None:
-        state = rules.fold(lines_of(matter.thread))
-    return bool(state and (groups & {*state.owners, state.holder} or state.writers & logins_of(people)))
+        state = rules.fold(load_thread_entries(matter.thread))
+    return bool(state and (groups & {*state.owners, state.holder} or state.writers & list_login_refs(people)))
 
 
 def answers_for_it(voice: Voice, matter: Matter, state: rules.Matter | None = None) -> bool:
@@ -56,5 +60,5 @@ def list_followable(by: Viewer, matter: Matter, voices: Sequence[Voice]) -> list
         for voice in voices
         if voice.recorded_by != by.ref or (voice.speaker is not None and str(voice.speaker.uuid) == by.person)
     ]
-    state = rules.fold(lines_of(matter.thread)) if others else None
+    state = rules.fold(load_thread_entries(matter.thread)) if others else None
     return others if state and not on_units_side(by, matter, state) else []

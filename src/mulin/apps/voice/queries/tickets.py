@@ -17,9 +17,9 @@ from mulin.apps.voice.rules.matter import JUDGING, LIVE, Phase
 from mulin.apps.voice.rules.rounds import PLEASED
 from mulin.apps.voice.rules.tickets import SAVED
 from mulin.core import gate
-from mulin.core.access.naming import names
+from mulin.core.access.naming import get_public_actor_names
 from mulin.core.gate import Viewer
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry, Sealed
 
 _OF_A_VOICE = ("answered", "referred", "withdrawn", "petition_received", SAVED)
@@ -81,7 +81,9 @@ class Reply:
 
 def list_tickets(viewer: Viewer) -> QuerySet[Voice]:
     """Return the tickets of the places where the viewer works."""
-    rows = gate.visible(Voice.objects.filter(viewer.build_scope_filter("voice.read"), ticket__gt=""), viewer, "list")
+    rows = gate.filter_visible(
+        Voice.objects.filter(viewer.build_scope_filter("voice.read"), ticket__gt=""), viewer, "list"
+    )
     return rows.exclude(state=Voice.State.MISTAKE).select_related(
         "thread", "words", "place", "speaker", "speaker_group"
     )
@@ -153,7 +155,9 @@ class _Records:
             str(uuid): text for uuid, text in Sealed.objects.filter(uuid__in=seals).values_list("uuid", "text")
         }
         with translation.override("zh-hans"):
-            self.names = names({step.actor for steps in (own, *self.shared.values()) for step in steps})
+            self.names = get_public_actor_names(
+                {step.actor for steps in (own, *self.shared.values()) for step in steps}
+            )
         heads = VoiceLink.objects.filter(matter__in=matters, undone_at=None).values_list("matter", "voice", "same_as")
         head_of = {(matter, voice): same or voice for matter, voice, same in heads}
         self.given: dict[int, list[tuple[Evaluation, int]]] = defaultdict(list)
@@ -167,7 +171,7 @@ class _Records:
         for thread, seq, verb, actor, at, payload in rows.values_list(
             "thread", "seq", "verb", "actor", "at", "payload"
         ):
-            found[thread].append(_Step(seq, verb, actor, local_day(at), json.loads(payload)))
+            found[thread].append(_Step(seq, verb, actor, to_local_date(at), json.loads(payload)))
         return found
 
     def build_reply(self, voice: Voice) -> Reply:
@@ -195,7 +199,7 @@ class _Records:
             ],
             solved=said.solved if said else None,
             satisfied=said.satisfied if said else None,
-            asked_on=local_day(said.at) if said else None,
+            asked_on=to_local_date(said.at) if said else None,
         )
 
 

@@ -19,14 +19,14 @@ from mulin.apps.voice.queries.routes import told
 from mulin.apps.voice.rules import clock
 from mulin.apps.voice.rules.pausing import PAUSES
 from mulin.apps.voice.rules.relayed import PARTS
-from mulin.core.access.naming import names
+from mulin.core.access.naming import get_public_actor_names
 from mulin.core.groups.queries import NAMES
-from mulin.core.language import deadline, short_day
+from mulin.core.language import format_deadline, format_short_date
 from mulin.core.places.queries import NAMES as PLACES
 from mulin.core.records.days import ZONE
-from mulin.core.records.entry_text import resident
+from mulin.core.records.entry_text import get_resident_label
 from mulin.core.records.models import Attachment, Entry, Thread
-from mulin.core.records.writing import Line, read
+from mulin.core.records.writing import EntryData, parse_entry_rows
 
 
 @dataclass(frozen=True)
@@ -45,7 +45,7 @@ class Told:
 
 
 def _day(text: str) -> str:
-    return short_day(date.fromisoformat(text))
+    return format_short_date(date.fromisoformat(text))
 
 
 def _met(fact: dict[str, Any]) -> tuple[str, str]:
@@ -96,7 +96,7 @@ def _told_to(fact: dict[str, Any]) -> str:
 def _ticket_due(fact: dict[str, Any]) -> tuple[str, str]:
     if not fact["due"]:
         return _("不再按热线的时限算"), ""
-    return _("热线的时限是 %(day)s") % {"day": deadline(datetime.fromisoformat(fact["due"]))}, ""
+    return _("热线的时限是 %(day)s") % {"day": format_deadline(datetime.fromisoformat(fact["due"]))}, ""
 
 
 def _to(fact: dict[str, Any]) -> dict[str, str]:
@@ -291,19 +291,19 @@ TO_HER: dict[str, Callable[[], str]] = {  # what the speaker did, told to hersel
 }
 
 
-def tell(line: Line) -> tuple[str, str]:
+def tell(line: EntryData) -> tuple[str, str]:
     """Return the headline and detail text of one voice or matter entry."""
     return _TELL[line.verb](line.payload)
 
 
-def _for_unit(line: Line, told: dict[str, str], worker: str) -> str:
+def _for_unit(line: EntryData, told: dict[str, str], worker: str) -> str:
     """Name the unit for which a worker recorded an entry, with who in the unit said so, and when."""
     names = {"unit": told.get(line.on_behalf_of, ""), "worker": worker}
     if "relayed" not in line.payload:
         return _("%(unit)s（%(worker)s代记）") % names
     by, at = line.payload["relayed"]["by"], datetime.fromisoformat(line.payload["relayed"]["at"]).astimezone(ZONE)
     said = told.get(by, "").rpartition(" · ")[2] or str(PARTS.get(by, ""))
-    names |= {"said": said, "at": f"{short_day(at.date())} {at:%H:%M}"}
+    names |= {"said": said, "at": f"{format_short_date(at.date())} {at:%H:%M}"}
     return _("%(unit)s（%(said)s %(at)s 说的，%(worker)s代记）") % names
 
 
@@ -313,12 +313,12 @@ def story(thread: Thread, *, private: bool = False, unabridged: bool = False) ->
     `private` addresses the speaker. `unabridged` is for staff and includes the steps hidden from the public.
     """
     rows = list(Entry.objects.filter(thread=thread).order_by("seq"))
-    lines = read(rows)
+    lines = parse_entry_rows(rows)
     pictured = any(line.payload.get("photos") for line in lines)
     public = Attachment.objects.filter(thread=thread, audience=Attachment.PUBLIC)
     photos = {row.sha256: row for row in public} if pictured else {}
     relayed = [line.payload["relayed"]["by"] for line in lines if "relayed" in line.payload]
-    told = names(ref for line in lines for ref in (line.actor, line.on_behalf_of, *relayed) if ref)
+    told = get_public_actor_names(ref for line in lines for ref in (line.actor, line.on_behalf_of, *relayed) if ref)
     result = []
     for row, line in zip(rows, lines, strict=True):
         if line.verb not in _TELL or (line.verb in PRIVATE and not (private or unabridged)):
@@ -326,7 +326,7 @@ def story(thread: Thread, *, private: bool = False, unabridged: bool = False) ->
         if line.verb == "recording_converted":  # only the register says it: it is no step of the matter
             continue
         what, text = tell(line)
-        who = told.get(line.actor) or resident(line)
+        who = told.get(line.actor) or get_resident_label(line)
         if line.verb in COMPUTED:
             who = COMPUTED[line.verb]()
         if line.on_behalf_of.startswith("unit:"):

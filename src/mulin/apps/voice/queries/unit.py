@@ -12,7 +12,7 @@ from mulin.apps.voice.queries.counted import once
 from mulin.apps.voice.queries.matters import ROWS, in_state
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core.groups.models import Group
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 STATES = ("asked", "running", "late")
 NAMED = ("title", "thread__number", "holder__name", "holder__name_en")
@@ -37,7 +37,7 @@ def _owed(units: tuple[int, ...]) -> QuerySet[Commitment]:
 
 def match_late(units: tuple[int, ...], now: datetime) -> Q:
     """Return the condition for a unit's overdue matters: its own by their deadline, others' by its commitments."""
-    missed = _owed(units).filter(due_on__lt=local_day(now)).values("matter")
+    missed = _owed(units).filter(due_on__lt=to_local_date(now)).values("matter")
     cut_short = Q(pk__in=_owed(units).values("matter"), ticket_due_at__lte=now)
     return Q(in_state("late", now), holder__in=units) | Q(pk__in=missed) | cut_short
 

@@ -27,10 +27,10 @@ from mulin.core.groups.models import Group
 from mulin.core.people import phone
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
-from mulin.core.places.queries import by_address, community_path
+from mulin.core.places.queries import find_place_by_address, get_community_path
 from mulin.core.records.models import Entry, Sealed
-from mulin.core.records.queries import with_head
-from mulin.core.records.writing import read
+from mulin.core.records.queries import annotate_register_head
+from mulin.core.records.writing import parse_entry_rows
 
 MOBILE = 11  # digits of a number; a country code may stand before them
 A_RUN = 200  # slips of one print run
@@ -60,7 +60,7 @@ def fold_same_words(rows: QuerySet[Voice]) -> QuerySet[Voice]:
 
 def ticked(viewer: Viewer, numbers: Sequence[str], *, heaps: bool) -> QuerySet[Voice]:
     """Return waiting voices by number; `heaps` adds the identical ones that share their row in the list."""
-    rows = gate.visible(waiting(viewer), viewer, "list").defer(None)
+    rows = gate.filter_visible(waiting(viewer), viewer, "list").defer(None)
     named = Q(thread__number__in=numbers)
     if not heaps:
         return rows.filter(named)
@@ -80,7 +80,7 @@ def same_words(voice: Voice, viewer: Viewer) -> QuerySet[Voice]:
     rows = Voice.objects.filter(
         viewer.build_scope_filter("matter.open"),
         state=Voice.State.WAITING,
-        place_path__startswith=community_path(voice.place_path),
+        place_path__startswith=get_community_path(voice.place_path),
         words__text=voice.words.text,
         words__shredded_at=None,
     )
@@ -109,26 +109,38 @@ def without_slip(rows: QuerySet[Voice]) -> list[str]:
 def stack_of(viewer: Viewer, stack: uuid.UUID) -> QuerySet[Voice]:
     """Return the viewer's own voices in one intake batch, latest first, without retyped ones."""
     rows = typed(viewer).filter(stack=stack)
-    rows = gate.visible(rows, viewer, "list")
+    rows = gate.filter_visible(rows, viewer, "list")
     return rows.select_related("thread", "words", "place", "speaker", "speaker_group", "spoken_by").order_by("-pk")
 
 
 def reached_at(number: str) -> Q:
     """Return the condition that a voice's or its speaker's phone number contains these digits."""
-    given = Voice.objects.filter(confidential=False).exclude(speaker_phone="").alias(bare=phone.bare("speaker_phone"))
-    hers = Person.objects.exclude(phone="").alias(bare=phone.bare("phone")).filter(bare__contains=number)
+    given = (
+        Voice.objects.filter(confidential=False)
+        .exclude(speaker_phone="")
+        .alias(bare=phone.build_phone_digits_expression("speaker_phone"))
+    )
+    hers = (
+        Person.objects.exclude(phone="")
+        .alias(bare=phone.build_phone_digits_expression("phone"))
+        .filter(bare__contains=number)
+    )
     return Q(pk__in=given.filter(bare__contains=number).values("pk")) | Q(speaker__in=hers.values("pk"))
 
 
 def spoke_as(words: str, communities: Iterable[str]) -> Q:
     """Return the condition that a voice's unregistered speaker gave this name or door."""
-    doors = [door for path in communities if (door := by_address(path, words)) and door.kind == Kind.DOOR]
+    doors = [door for path in communities if (door := find_place_by_address(path, words)) and door.kind == Kind.DOOR]
     return Q(speaker=None, confidential=False) & (Q(speaker_name=words) | Q(address=words) | Q(place__in=doors))
 
 
 def gave(number: str) -> QuerySet[Voice, dict[str, int]]:
     """Return the keys of the people who gave this phone number with a voice."""
-    given = Voice.objects.exclude(speaker_phone="").exclude(speaker=None).alias(bare=phone.bare("speaker_phone"))
+    given = (
+        Voice.objects.exclude(speaker_phone="")
+        .exclude(speaker=None)
+        .alias(bare=phone.build_phone_digits_expression("speaker_phone"))
+    )
     return given.filter(bare__contains=number).values("speaker")
 
 
@@ -195,7 +207,7 @@ def _links() -> QuerySet[VoiceLink]:
     """Return the base queryset of active links; `said` means the speaker has evaluated the current round."""
     rows = VoiceLink.objects.filter(undone_at=None).annotate(first=Coalesce("same_as", "voice"))
     related = (f"matter__{name}" for name in WHOLE)
-    return with_head(rows.annotate(said=_said("matter", "first")).select_related(*related))
+    return annotate_register_head(rows.annotate(said=_said("matter", "first")).select_related(*related))
 
 
 def _judged(matter: int, first: int, turn: int) -> QuerySet[Evaluation]:
@@ -209,7 +221,7 @@ def _replies_to(added: list[Added], matter: Matter | None) -> list[Reply]:
     """Return the units' latest three replies that came after the speaker's first supplement."""
     if not added or matter is None:
         return []
-    said = read(Entry.objects.filter(thread=matter.thread_id, verb="replied").order_by("-seq")[:3])
+    said = parse_entry_rows(Entry.objects.filter(thread=matter.thread_id, verb="replied").order_by("-seq")[:3])
     return [Reply(line.payload["unit"], line.payload["text"], line.at) for line in said if line.at >= added[-1].at]
 
 
@@ -217,7 +229,7 @@ def own(viewer: Viewer, number: str) -> Voice:
     """Return the voice with this number if the viewer is its speaker or holds its receipt."""
     rows = Voice.objects.select_related("thread", "place", "spot", "words", "speaker", "speaker_group", "petition")
     voice = get_object_or_404(rows, thread__number=number)
-    gate.need(viewer, "own", voice)
+    gate.require_permission(viewer, "own", voice)
     return voice
 
 
@@ -279,7 +291,9 @@ def _said(matter: str, first: str) -> Exists:
 def _left_without_card() -> Exists:
     """Return the condition that a person with the voice's name and phone number has died or moved away."""
     gone = Person.objects.filter(left_on__isnull=False, name_key=OuterRef("speaker_name")).exclude(phone="")
-    return Exists(gone.alias(bare=Right(phone.bare("phone"), MOBILE)).filter(bare=OuterRef("given")))
+    return Exists(
+        gone.alias(bare=Right(phone.build_phone_digits_expression("phone"), MOBILE)).filter(bare=OuterRef("given"))
+    )
 
 
 def to_ask(viewer: Viewer) -> QuerySet[Voice]:
@@ -294,7 +308,7 @@ def _unasked() -> QuerySet[Voice]:
         .filter(links__same_as=None, links__judges=True, speaker__left_on=None)
         .exclude(state__in=Voice.GONE)
         .filter(~_said("links__matter", "pk"))
-        .alias(given=Right(phone.bare("speaker_phone"), MOBILE))
+        .alias(given=Right(phone.build_phone_digits_expression("speaker_phone"), MOBILE))
         .filter(~_left_without_card())
         # The call list searches this name; a confidential caller must not be found by it.
         .alias(open_name=Case(When(confidential=False, then="speaker_name")))

@@ -7,8 +7,8 @@ from dataclasses import replace
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.rules.state import Acceptance, Matter, Phase
-from mulin.core.records.writing import Line as Said
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.writing import EntryData as Said
+from mulin.core.refusals import Refusal, require
 
 TAKEN_BACK = "acceptance_taken_back"
 YES = frozenset({"accepted", "handover_accepted"})
@@ -35,21 +35,21 @@ def taken_back(state: Matter, _said: Said) -> Matter:
 
 def handover_proposed(state: Matter, said: Said) -> Matter:
     """Record that another unit is asked to take a matter over; the holder is unchanged."""
-    need(state.phase in HANDING, _("已签收、还没有承诺的事项才能转派；没有签收的，请退单。"))
-    need(not state.handover, _("已经在等另一家单位签收了。"))
-    need(said.payload["to"] != state.holder, _("这件事本来就在他们手上。"))
+    require(state.phase in HANDING, _("已签收、还没有承诺的事项才能转派；没有签收的，请退单。"))
+    require(not state.handover, _("已经在等另一家单位签收了。"))
+    require(said.payload["to"] != state.holder, _("这件事本来就在他们手上。"))
     return replace(state, handover=said.payload["to"])
 
 
 def handover_accepted(state: Matter, said: Said) -> Matter:
     """Make the other unit the matter's holder; the clock runs on."""
     fact = said.payload
-    need(state.handover and fact["to"] == state.handover, _("没有人申请转派这个事项。"))
+    require(state.handover and fact["to"] == state.handover, _("没有人申请转派这个事项。"))
     level, owners = max(state.level, fact["level"]), state.owners | {state.holder, fact["to"]}
     return replace(state, phase=Phase.ACCEPTED, holder=fact["to"], level=level, owners=owners, handover="")
 
 
 def handover_refused(state: Matter, said: Said) -> Matter:  # noqa: ARG001
     """Clear a proposed handover; the matter stays with its holder."""
-    need(state.handover, _("没有人申请转派这个事项。"))
+    require(state.handover, _("没有人申请转派这个事项。"))
     return replace(state, handover="")

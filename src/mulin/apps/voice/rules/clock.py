@@ -11,10 +11,10 @@ from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 from enum import StrEnum
 
-from mulin.core.records.days import end_of, local_day
-from mulin.core.records.workdays import Calendar
+from mulin.core.records.days import end_of_day, to_local_date
+from mulin.core.records.workdays import WorkingCalendar
 
-WEEKDAYS = Calendar()
+WEEKDAYS = WorkingCalendar()
 COMMUNITY, OFFICE, LEADERS = STEPS = (1, 2, 3)
 LEADERS_OF = "领导班子"  # follows the office's name in the register
 
@@ -37,51 +37,53 @@ class Nearness(StrEnum):
     LATE = "late"
 
 
-def due(start: datetime, allowance: Allowance, calendar: Calendar = WEEKDAYS) -> datetime:
+def due(start: datetime, allowance: Allowance, calendar: WorkingCalendar = WEEKDAYS) -> datetime:
     """Return the deadline for a start time and allowance; the starting day is not counted."""
     if allowance.hours:
         return start + timedelta(hours=allowance.hours)
     if allowance.working_days:
-        return end_of(calendar.add_working_days(local_day(start), allowance.working_days))
-    return end_of(local_day(start) + timedelta(days=allowance.days))
+        return end_of_day(calendar.add_working_days(to_local_date(start), allowance.working_days))
+    return end_of_day(to_local_date(start) + timedelta(days=allowance.days))
 
 
 def last_day(end: datetime) -> date:
     """Return the day on which a deadline falls; midnight belongs to the day that it ends."""
-    return local_day(end - timedelta(microseconds=1))
+    return to_local_date(end - timedelta(microseconds=1))
 
 
 def stood(at: datetime, until: date) -> int:
     """Count the days of a pause from a moment to the end of the day `until`."""
-    return (until - local_day(at)).days + 1
+    return (until - to_local_date(at)).days + 1
 
 
 def gone(paused_at: datetime, at: datetime) -> int:
     """Count the days used by a pause that was ended early."""
-    return (local_day(at) - local_day(paused_at)).days
+    return (to_local_date(at) - to_local_date(paused_at)).days
 
 
-def paused(end: datetime, *, at: datetime, until: date, working: Calendar | None = None) -> datetime:
+def paused(end: datetime, *, at: datetime, until: date, working: WorkingCalendar | None = None) -> datetime:
     """Return a deadline extended by a pause from `at` to the end of the day `until`.
 
     A deadline at midnight moves by whole days (working days, if a calendar is given); one in hours moves by
     the exact time.
     """
-    if end_of(last_day(end)) != end:
-        return end + (end_of(until) - at)
+    if end_of_day(last_day(end)) != end:
+        return end + (end_of_day(until) - at)
     if working is not None:
-        return end_of(working.add_working_days(last_day(end), working.count_working_days(local_day(at), until)))
-    return end_of(last_day(end) + timedelta(days=stood(at, until)))
+        return end_of_day(working.add_working_days(last_day(end), working.count_working_days(to_local_date(at), until)))
+    return end_of_day(last_day(end) + timedelta(days=stood(at, until)))
 
 
-def resumed(unpaused: datetime, *, paused_at: datetime, at: datetime, working: Calendar | None = None) -> datetime:
+def resumed(
+    unpaused: datetime, *, paused_at: datetime, at: datetime, working: WorkingCalendar | None = None
+) -> datetime:
     """Return the deadline after a pause is ended early at `at`; `unpaused` is the deadline without the pause."""
-    if end_of(last_day(unpaused)) != unpaused:
+    if end_of_day(last_day(unpaused)) != unpaused:
         return unpaused + (at - paused_at)
     if working is not None:
-        stood_still = working.count_working_days(local_day(paused_at), local_day(at) - timedelta(days=1))
-        return end_of(working.add_working_days(last_day(unpaused), stood_still))
-    return end_of(last_day(unpaused) + timedelta(days=gone(paused_at, at)))
+        stood_still = working.count_working_days(to_local_date(paused_at), to_local_date(at) - timedelta(days=1))
+        return end_of_day(working.add_working_days(last_day(unpaused), stood_still))
+    return end_of_day(last_day(unpaused) + timedelta(days=gone(paused_at, at)))
 
 
 def older(end: datetime, *, was: datetime, now: datetime) -> datetime:
@@ -89,19 +91,19 @@ def older(end: datetime, *, was: datetime, now: datetime) -> datetime:
 
     Time added by pauses is kept: whole days for a deadline in days, the exact time for one in hours.
     """
-    if end_of(last_day(end)) != end:
+    if end_of_day(last_day(end)) != end:
         return end - (was - now)
-    return end_of(last_day(end) - (last_day(was) - last_day(now)))
+    return end_of_day(last_day(end) - (last_day(was) - last_day(now)))
 
 
 def paused_on(end: datetime, *, at: datetime, until: date) -> datetime:
     """Extend a deadline by a pause's exact duration, for old entries that store no deadline of their own."""
-    return end + (end_of(until) - at)
+    return end + (end_of_day(until) - at)
 
 
 def paused_back(end: datetime, *, at: datetime, until: date) -> datetime:
     """Shorten a deadline by the unused part of a pause, for old entries that store no deadline of their own."""
-    return end - (end_of(until) - at)
+    return end - (end_of_day(until) - at)
 
 
 def nearness(end: datetime | None, *, start: datetime, now: datetime) -> Nearness:

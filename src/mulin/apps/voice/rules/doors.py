@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
-from mulin.core.typed import arabic, plain
+from mulin.core.typed import convert_chinese_numerals, normalize_input
 
 TEXTS = ("title", "description", "where", "text", "what", "reason", "ground")  # of an entry: everybody reads them
 _HOUSE = r"(?P<house>\d{1,5})\s*(?:(?:号楼|幢|栋|座|组|队|楼|#)\s*-?\s*"
@@ -43,7 +43,7 @@ def doors_in(text: str) -> Iterator[Door]:
     >>> [*doors_in("三幢二〇一漏水")] == [*doors_in("3幢201")]
     True
     """
-    for found in _WRITTEN.finditer(_BEFORE_A_FLAT.sub("", arabic(plain(text)))):
+    for found in _WRITTEN.finditer(_BEFORE_A_FLAT.sub("", convert_chinese_numerals(normalize_input(text)))):
         unit = found["unit"] or found["entrance"] or ""
         yield Door(found["house"], unit, found["door"] or found["number"])
 

@@ -29,9 +29,9 @@ from mulin.apps.voice.rules.state import (
     as_day,
     as_moment,
 )
-from mulin.core.records.days import end_of
-from mulin.core.records.writing import Line as Said
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import end_of_day
+from mulin.core.records.writing import EntryData as Said
+from mulin.core.refusals import Refusal, require
 
 __all__ = [
     "ANSWERING",
@@ -78,14 +78,16 @@ def _opened(_state: None, said: Said) -> Matter:
 
 def _linked(state: Matter, said: Said) -> Matter:
     voice = said.payload["voice"]
-    need(state.phase is not Phase.MERGED, _("这件事已经并入另一件，请到那一件去关联。"))
-    need(state.phase is not Phase.CLOSED, _("这件事已经了结。还有问题的话，请另立一件，或请当时反映的人说“又坏了”。"))
-    need(voice not in state.voices, _("这条诉求已经在这个事项里了。"))
+    require(state.phase is not Phase.MERGED, _("这件事已经并入另一件，请到那一件去关联。"))
+    require(
+        state.phase is not Phase.CLOSED, _("这件事已经了结。还有问题的话，请另立一件，或请当时反映的人说“又坏了”。")
+    )
+    require(voice not in state.voices, _("这条诉求已经在这个事项里了。"))
     start = min(state.clock_start, as_moment(said.payload["recorded_at"]))
     due = state.due  # the oldest voice governs the clock
     if "due" in said.payload:
         due = as_moment(said.payload["due"]) if said.payload["due"] else due
-        need(due is None or state.due is None or due <= state.due, _("归入一条诉求不能让时限变晚。"))
+        require(due is None or state.due is None or due <= state.due, _("归入一条诉求不能让时限变晚。"))
     # Entries without a `due` of their own move the deadline by the difference in start times.
     elif due is not None and state.phase in UNANSWERED:
         due -= state.clock_start - start
@@ -95,15 +97,15 @@ def _linked(state: Matter, said: Said) -> Matter:
 
 
 def _speakers_marked(state: Matter, said: Said) -> Matter:
-    need(state.phase in LIVE | JUDGING, _("这件事已经了结，当时怎么数的就怎么算。"))
+    require(state.phase in LIVE | JUDGING, _("这件事已经了结，当时怎么数的就怎么算。"))
     return speakers.marked(state, said.payload)
 
 
 def _unlinked(state: Matter, said: Said) -> Matter:
     voice = said.payload["voice"]
-    need(voice in state.voices, _("这条诉求不在这个事项里。"))
-    need(len(state.voices) > 1, _("一个事项至少要有一条诉求；要撤掉，请合并到另一个事项。"))
-    need(
+    require(voice in state.voices, _("这条诉求不在这个事项里。"))
+    require(len(state.voices) > 1, _("一个事项至少要有一条诉求；要撤掉，请合并到另一个事项。"))
+    require(
         # Otherwise unlinking could be used to remove a negative evaluation.
         voice not in state.judged or "back_to" in said.payload,
         _("这位反映人已经评过了，不能单独移走，免得不满意的话被拿掉。要是当初合并错了，请取消合并。"),
@@ -112,13 +114,13 @@ def _unlinked(state: Matter, said: Said) -> Matter:
     if "clock_start" in said.payload:
         start = as_moment(said.payload["clock_start"])
         due = as_moment(said.payload["due"]) if "due" in said.payload else due
-        need(start >= state.clock_start and state.round == 1, _("移出一条诉求不能让时限变早。"))
+        require(start >= state.clock_start and state.round == 1, _("移出一条诉求不能让时限变早。"))
     stay = tuple(other for other in state.voices if other != voice)
     return replace(state, voices=stay, clock_start=start, due=due)
 
 
 def _recategorised(state: Matter, said: Said) -> Matter:
-    need(said.payload["category"] != state.category, _("已经是这个类别了。"))
+    require(said.payload["category"] != state.category, _("已经是这个类别了。"))
     return replace(state, category=said.payload["category"])
 
 
@@ -127,7 +129,7 @@ def _edited(state: Matter, said: Said) -> Matter:
 
 
 def _asked(state: Matter, said: Said) -> Matter:
-    need(
+    require(
         state.phase in {Phase.OPEN, Phase.ASKED, Phase.RETURNED, Phase.ACCEPTED, Phase.PLANNED},
         _("现在不能再派给别的单位：已经有单位签收，或者正在回访。"),
     )
@@ -136,32 +138,36 @@ def _asked(state: Matter, said: Said) -> Matter:
 
 
 def _accepted(state: Matter, said: Said) -> Matter:  # noqa: ARG001
-    need(state.phase in {Phase.ASKED, Phase.OPEN, Phase.RETURNED}, _("这个事项现在不在待签收状态。"))
+    require(state.phase in {Phase.ASKED, Phase.OPEN, Phase.RETURNED}, _("这个事项现在不在待签收状态。"))
     return replace(state, phase=Phase.ACCEPTED, owners=state.owners | {state.holder})
 
 
 def _declined(state: Matter, said: Said) -> Matter:
-    need(state.phase in {Phase.ASKED, Phase.ACCEPTED}, _("已经承诺的事项不能退单；请说明无法办理的理由，或申请延期。"))
+    require(
+        state.phase in {Phase.ASKED, Phase.ACCEPTED}, _("已经承诺的事项不能退单；请说明无法办理的理由，或申请延期。")
+    )
     return replace(state, phase=Phase.RETURNED, holder=said.payload["back_to"])
 
 
 def _milestone(state: Matter, said: Said) -> Matter:
-    need(state.phase in ANSWERING, _("现在不能列入计划：这件事不在办理中。"))
-    need(not state.open_promises, _("已经有承诺在办，不能改成列入计划；需要时请申请延期。"))
+    require(state.phase in ANSWERING, _("现在不能列入计划：这件事不在办理中。"))
+    require(not state.open_promises, _("已经有承诺在办，不能改成列入计划；需要时请申请延期。"))
     fact = said.payload
     owners, due, asked = state.owners | {state.holder}, as_day(fact["due"]), state.proposal
     if "until" in fact:  # a later day than the unit may set by itself
         due, asked = as_day(fact["until"]), due
-    return replace(state, phase=Phase.PLANNED, milestone=fact["text"], due=end_of(due), owners=owners, proposal=asked)
+    return replace(
+        state, phase=Phase.PLANNED, milestone=fact["text"], due=end_of_day(due), owners=owners, proposal=asked
+    )
 
 
 def _progress(state: Matter, said: Said) -> Matter:  # noqa: ARG001
-    need(state.phase in ANSWERING | {Phase.MEETING}, _("这件事不在办理中，不能记进展。"))
+    require(state.phase in ANSWERING | {Phase.MEETING}, _("这件事不在办理中，不能记进展。"))
     return state
 
 
 def _explained(state: Matter, said: Said) -> Matter:
-    need(state.phase in ANSWERING, _("这件事不在办理中，不能说明办不了。"))
+    require(state.phase in ANSWERING, _("这件事不在办理中，不能说明办不了。"))
     return replace(
         state,
         phase=Phase.EXPLAINED,
@@ -177,18 +183,20 @@ def _explained(state: Matter, said: Said) -> Matter:
 def _judged(state: Matter, said: Said) -> Matter:
     fact = said.payload
     late = "filled_on" in fact  # on paper within the window, and typed in after it
-    need(state.phase in JUDGING or (late and state.phase is Phase.CLOSED), _("现在不是评议的时候：要等办完以后。"))
-    need(fact["voice"] in state.voices, _("只有反映过这件事的人可以评。"))
-    need(fact["voice"] not in state.following, _("这条民声只跟着看，不参加评议：还没有核实过是谁说的。"))
-    need(fact["voice"] not in state.judged, _("这条民声这一轮已经评过了。"))
-    need(state.get_speaker_key(fact["voice"]) not in state.counted, _("这位反映人这一轮已经评过了，一个人只评一次。"))
-    need(late or (state.window_ends and said.at < state.window_ends), _("这一轮评议已经结束。"))
+    require(state.phase in JUDGING or (late and state.phase is Phase.CLOSED), _("现在不是评议的时候：要等办完以后。"))
+    require(fact["voice"] in state.voices, _("只有反映过这件事的人可以评。"))
+    require(fact["voice"] not in state.following, _("这条民声只跟着看，不参加评议：还没有核实过是谁说的。"))
+    require(fact["voice"] not in state.judged, _("这条民声这一轮已经评过了。"))
+    require(
+        state.get_speaker_key(fact["voice"]) not in state.counted, _("这位反映人这一轮已经评过了，一个人只评一次。")
+    )
+    require(late or (state.window_ends and said.at < state.window_ends), _("这一轮评议已经结束。"))
     judgement = Judgement(fact["heard"], fact["solved"], fact["satisfied"])
     return replace(state, judged={**state.judged, fact["voice"]: judgement})
 
 
 def _settled(state: Matter, said: Said) -> Matter:
-    need(state.phase in JUDGING, _("没有在评议的事可以了结。"))
+    require(state.phase in JUDGING, _("没有在评议的事可以了结。"))
     return replace(
         state,
         phase=Phase.CLOSED,
@@ -201,15 +209,15 @@ def _settled(state: Matter, said: Said) -> Matter:
 
 
 def _recounted(state: Matter, said: Said) -> Matter:
-    need(state.phase is Phase.CLOSED, _("没有了结的事不用重新算。"))
+    require(state.phase is Phase.CLOSED, _("没有了结的事不用重新算。"))
     return replace(state, outcome=Outcome(said.payload["outcome"]))
 
 
 def _reopened(state: Matter, said: Said) -> Matter:
-    need(state.phase in JUDGING | {Phase.CLOSED}, _("还在办的事不用重新打开。"))
+    require(state.phase in JUDGING | {Phase.CLOSED}, _("还在办的事不用重新打开。"))
     fact = said.payload
     level = fact["level"]
-    need(level > state.level or level == MEETING_LEVEL, _("重新打开要高一级来办。"))
+    require(level > state.level or level == MEETING_LEVEL, _("重新打开要高一级来办。"))
     return replace(
         state,
         phase=Phase.MEETING if level == MEETING_LEVEL else Phase.OPEN,
@@ -231,13 +239,13 @@ def _reopened(state: Matter, said: Said) -> Matter:
 
 
 def _met(state: Matter, said: Said) -> Matter:
-    need(state.phase is Phase.MEETING, _("这件事不在等会议。"))
+    require(state.phase is Phase.MEETING, _("这件事不在等会议。"))
     return replace(state, phase=Phase.OPEN, due=as_moment(said.payload["due"]), clock_start=said.at)
 
 
 def _merged(state: Matter, said: Said) -> Matter:
-    need(state.phase in LIVE, _("已经办结的事项不能再合并。"))
-    need(not state.watched, _("街道在督办这件事。请把另一件并进这一件，或者请街道先结束督办。"))
+    require(state.phase in LIVE, _("已经办结的事项不能再合并。"))
+    require(not state.watched, _("街道在督办这件事。请把另一件并进这一件，或者请街道先结束督办。"))
     due = state.unpaused_due or state.due
     return replace(
         state, phase=Phase.MERGED, merged_into=said.payload["into"], stood=state.phase, stood_due=due, due=None
@@ -245,7 +253,7 @@ def _merged(state: Matter, said: Said) -> Matter:
 
 
 def _unmerged(state: Matter, said: Said) -> Matter:
-    need(state.phase is Phase.MERGED, _("这件事没有并入别的事。"))
+    require(state.phase is Phase.MERGED, _("这件事没有并入别的事。"))
     fact = said.payload
     phase = Phase(fact.get("phase", Phase.OPEN))  # earlier entries began anew
     due = as_moment(fact["due"]) if fact["due"] else None
@@ -253,18 +261,18 @@ def _unmerged(state: Matter, said: Said) -> Matter:
 
 
 def _urged(state: Matter, said: Said) -> Matter:  # noqa: ARG001
-    need(state.phase in LIVE, _("这件事不在办理中，不用催办或督办。"))
-    need(state.paused_until is None, _("事项已挂起，现在不能催办。可以先恢复计时。"))
+    require(state.phase in LIVE, _("这件事不在办理中，不用催办或督办。"))
+    require(state.paused_until is None, _("事项已挂起，现在不能催办。可以先恢复计时。"))
     return state
 
 
 def _watched(state: Matter, said: Said) -> Matter:  # noqa: ARG001
-    need(state.phase in LIVE, _("这件事不在办理中，不用催办或督办。"))
+    require(state.phase in LIVE, _("这件事不在办理中，不用催办或督办。"))
     return replace(state, watched=True)
 
 
 def _unwatched(state: Matter, said: Said) -> Matter:  # noqa: ARG001
-    need(state.watched, _("这件事现在没有在督办。"))
+    require(state.watched, _("这件事现在没有在督办。"))
     return replace(state, watched=False)
 
 

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 
 from mulin.apps.voice.rules.rates import months
-from mulin.core.records.days import midnight
+from mulin.core.records.days import start_of_day
 
 FIRST_YEAR, LAST_YEAR, MONTHS = 2000, 2999, 12
 
@@ -54,12 +54,12 @@ class Month:
     @property
     def start(self) -> datetime:
         """Return the midnight at which the month starts."""
-        return midnight(self.first)
+        return start_of_day(self.first)
 
     @property
     def end(self) -> datetime:
         """Return the midnight at which the next month starts."""
-        return midnight(Month(self.following).first)
+        return start_of_day(Month(self.following).first)
 
     @property
     def text(self) -> str:

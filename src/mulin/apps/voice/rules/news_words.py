@@ -13,9 +13,9 @@ from typing import Any, Literal, NamedTuple
 
 from mulin.apps.voice.rules.matter import LIVE, fold
 from mulin.apps.voice.rules.state import as_day
-from mulin.core.news import day, few, sentence, way
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import Line
+from mulin.core.news import choose_wording, ensure_full_stop, format_chinese_count, format_chinese_date
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import EntryData
 
 Tone = Literal["good", "late", ""]
 ASKING, DECK = 16, 18  # characters; a longer title is no question
@@ -41,9 +41,13 @@ def kept(due: date, done: date | None, today: date) -> Kept:
     """
     if done:
         late = (done - due).days
-        return Kept(f"晚了{few(late)}天办完", "late") if late > 0 else Kept(f"{day(done)}办完", "good")
+        return (
+            Kept(f"晚了{format_chinese_count(late)}天办完", "late")
+            if late > 0
+            else Kept(f"{format_chinese_date(done)}办完", "good")
+        )
     late = (today - due).days
-    return Kept(f"晚了{few(late)}天，还没办完", "late") if late > 0 else Kept("还没到日子", "")
+    return Kept(f"晚了{format_chinese_count(late)}天，还没办完", "late") if late > 0 else Kept("还没到日子", "")
 
 
 def standing(promise: Kept, state: str) -> str:
@@ -73,26 +77,26 @@ def sums(states: Sequence[Kept], listed: int, today: date) -> tuple[str, ...]:
     ]
     told = f"这一期，有{len(states)}件答应过的事要对一对：" + "，".join(part for part in parts if part) + "。"
     rest = f"表里是其中{listed}件，先列没做到的。" if listed < len(states) else ""
-    return (told + rest, f"数目是{day(today)}从台账里数出来的。您要是觉得哪一件不对，拿着这张纸来说。")
+    return (told + rest, f"数目是{format_chinese_date(today)}从台账里数出来的。您要是觉得哪一件不对，拿着这张纸来说。")
 
 
 def late(key: str, title: str, holder: str, due: date | None, today: date) -> str:
     """Return a newspaper line about an overdue matter."""
     if due is None:
         return f"{title}。{holder}还没有交代。"
-    days = few((today - due).days or 1)
-    return way(
+    days = format_chinese_count((today - due).days or 1)
+    return choose_wording(
         key,
-        f"{title}：归{holder}，说好{day(due, today)}，晚了{days}天。",
+        f"{title}：归{holder}，说好{format_chinese_date(due, today)}，晚了{days}天。",
         f"{title}。{holder}还欠着，过了{days}天。",
-        f"{title}。该在{day(due, today)}以前有结果，{holder}还没有交代。",
+        f"{title}。该在{format_chinese_date(due, today)}以前有结果，{holder}还没有交代。",
     )
 
 
 def fresh(key: str, title: str, holder: str, due: date | None) -> str:
     """Return a newspaper line about a newly opened matter."""
-    until = f"，最迟{day(due)}答复" if due else ""
-    return way(key, f"{title}。{holder}在看{until}。", f"{title}：先到了{holder}手里{until}。")
+    until = f"，最迟{format_chinese_date(due)}答复" if due else ""
+    return choose_wording(key, f"{title}。{holder}在看{until}。", f"{title}：先到了{holder}手里{until}。")
 
 
 @dataclass(frozen=True)
@@ -110,10 +114,10 @@ Fact = dict[str, Any]
 
 
 def _promised(key: str, on: date, fact: Fact) -> str:
-    owner, what, due = fact["owner_name"], fact["what"].rstrip("。"), day(as_day(fact["due"]), on)
+    owner, what, due = fact["owner_name"], fact["what"].rstrip("。"), format_chinese_date(as_day(fact["due"]), on)
     if fact.get("late"):
         return f"过了{due}，{owner}才答应办这一样：{what}。"
-    return way(
+    return choose_wording(
         key + fact["id"],
         f"{owner}答应，{due}以前办好这一样：{what}。",
         f"{owner}接了下来：{what}，最迟{due}。",
@@ -127,25 +131,35 @@ def _promised(key: str, on: date, fact: Fact) -> str:
 def _moved(_key: str, on: date, fact: Fact) -> str:
     if "was" not in fact:
         return ""
-    was, due = day(as_day(fact["was"]), on), day(as_day(fact["due"]), on)
-    return f"{day(on)}说定了新的日子：原来答应{was}，现在{due}。"
+    was, due = format_chinese_date(as_day(fact["was"]), on), format_chinese_date(as_day(fact["due"]), on)
+    return f"{format_chinese_date(on)}说定了新的日子：原来答应{was}，现在{due}。"
 
 
 def _delivered(key: str, on: date, fact: Fact) -> str:
-    text = sentence(fact["text"])
-    return way(key + fact["id"], f"{day(on)}，办完了。{text}", f"{text}这是{day(on)}的事。", f"到了{day(on)}，{text}")
+    text = ensure_full_stop(fact["text"])
+    return choose_wording(
+        key + fact["id"],
+        f"{format_chinese_date(on)}，办完了。{text}",
+        f"{text}这是{format_chinese_date(on)}的事。",
+        f"到了{format_chinese_date(on)}，{text}",
+    )
 
 
 def _progress(key: str, on: date, fact: Fact) -> str:
-    text = sentence(fact["text"])
-    return way(f"{key}{on}", f"{day(on)}传来消息，{text}", f"{day(on)}，{text}", f"到{day(on)}，{text}")
+    text = ensure_full_stop(fact["text"])
+    return choose_wording(
+        f"{key}{on}",
+        f"{format_chinese_date(on)}传来消息，{text}",
+        f"{format_chinese_date(on)}，{text}",
+        f"到{format_chinese_date(on)}，{text}",
+    )
 
 
 def _reopened(key: str, on: date, fact: Fact) -> str:
     judged, holder = bool(fact["share"][1]), fact["holder_name"]
     if not judged:
         return f"可是没有解决。重新来过，往上一级，归{holder}。"
-    return way(
+    return choose_wording(
         f"{key}{on}",
         f"提意见的邻居去看了，说没有解决。不算数，重新来过，往上一级，归{holder}。",
         f"邻居看过，摇了头：没有解决。照规矩再来一回，这一回归{holder}。",
@@ -157,13 +171,13 @@ def _settled(key: str, _on: date, fact: Fact) -> str:
     yes, judged, _all = fact["share"]
     if fact["outcome"] == "solved":
         if judged == 1:
-            return way(
+            return choose_wording(
                 key,
                 "提意见的邻居看过，说：解决了。",
                 "办得好不好，由提意见的人说了算。这位邻居说，解决了。",
                 "最后请提意见的邻居来评。答复是三个字：解决了。",
             )
-        return f"提过意见的邻居里，{few(judged)}位来评，{few(yes)}位说解决了。"
+        return f"提过意见的邻居里，{format_chinese_count(judged)}位来评，{format_chinese_count(yes)}位说解决了。"
     if fact["outcome"] == "explained":
         return "这一回没有办成，原因就是上面这些。情况变了，还可以再提。"
     return "办完以后没有人来评。没有人说解决，就不能算解决，只记“了结”。"
@@ -174,16 +188,19 @@ TELL: dict[str, Callable[[str, date, Fact], str]] = {
     "brought_forward": _moved,
     "date_agreed": _moved,
     "progress": _progress,
-    "milestone": lambda _key, on, fact: f"{sentence(fact['text'])}下一步，{day(as_day(fact['due']), on)}以前。",
+    "milestone": lambda _key, on, fact: (
+        f"{ensure_full_stop(fact['text'])}下一步，{format_chinese_date(as_day(fact['due']), on)}以前。"
+    ),
     "met": lambda key, on, fact: (
-        way(key, f"{day(on)}，大家坐下来谈了一回。", f"{day(on)}开会议过。") + sentence(fact["text"])
+        choose_wording(key, f"{format_chinese_date(on)}，大家坐下来谈了一回。", f"{format_chinese_date(on)}开会议过。")
+        + ensure_full_stop(fact["text"])
     ),
     "delivered": _delivered,
-    "explained": lambda _key, _on, fact: f"{sentence(fact['text'])}依据是{sentence(fact['ground'])}",
-    "replied": lambda _key, _on, fact: f"{fact['unit']}说：“{sentence(fact['text'])}”",
-    "paused": lambda _key, on, _fact: f"{day(on)}起暂停计时，说好的日子往后顺延。",
+    "explained": lambda _key, _on, fact: f"{ensure_full_stop(fact['text'])}依据是{ensure_full_stop(fact['ground'])}",
+    "replied": lambda _key, _on, fact: f"{fact['unit']}说：“{ensure_full_stop(fact['text'])}”",
+    "paused": lambda _key, on, _fact: f"{format_chinese_date(on)}起暂停计时，说好的日子往后顺延。",
     "reopened": _reopened,
-    "said_again": lambda _key, on, _fact: f"{day(on)}，又出了问题。",
+    "said_again": lambda _key, on, _fact: f"{format_chinese_date(on)}，又出了问题。",
     "settled": _settled,
 }
 OUTCOMES = {"solved": "解决了", "explained": "没有办成，说明了原因"}
@@ -191,27 +208,36 @@ ENDS = frozenset({"reopened", "settled", "explained"})  # a paragraph ends behin
 
 
 def tell(
-    key: str, title: str, description: str, lines: Sequence[Line], *, voices: int, today: date, overdue: bool = False
+    key: str,
+    title: str,
+    description: str,
+    lines: Sequence[EntryData],
+    *,
+    voices: int,
+    today: date,
+    overdue: bool = False,
 ) -> Told:
     """Write a matter's newspaper story, from its opening to its state today."""
     opened = next(line for line in lines if line.verb == "opened")
-    on, about = day(local_day(opened.at)), sentence(description)
-    several = f"说这件事的，前后有{few(voices)}位邻居。" if voices > 1 else ""
+    on, about = format_chinese_date(to_local_date(opened.at)), ensure_full_stop(description)
+    several = f"说这件事的，前后有{format_chinese_count(voices)}位邻居。" if voices > 1 else ""
     paragraphs = [
-        way(key, f"{about}{on}，这件事记进了台账。", f"{on}，有邻居来说一件事。{about}", f"事情是{on}说起来的。{about}")
+        choose_wording(
+            key, f"{about}{on}，这件事记进了台账。", f"{on}，有邻居来说一件事。{about}", f"事情是{on}说起来的。{about}"
+        )
         + several
     ]
     run: list[str] = []
     for line in lines:
         if line.verb in TELL:
-            run.append(TELL[line.verb](key, local_day(line.at), line.payload))
+            run.append(TELL[line.verb](key, to_local_date(line.at), line.payload))
         if run and (line.verb in ENDS or len(run) == 3):
             paragraphs.append("".join(run))
             run = []
     if run:
         paragraphs.append("".join(run))
     turn = next(line for line in reversed(lines) if line.verb in TURN)
-    deck, weight = TURN[turn.verb](turn.payload, (local_day(turn.at) - local_day(opened.at)).days)
+    deck, weight = TURN[turn.verb](turn.payload, (to_local_date(turn.at) - to_local_date(opened.at)).days)
     if overdue:
         deck, weight = (f"{deck}，又晚了" if turn.verb == "reopened" else "过了日子，还没有办完"), max(weight, 5)
     elif owed := _owed(lines, today):
@@ -223,7 +249,7 @@ def tell(
     return Told(title, deck, tuple(paragraphs), weight + any(line.verb == "reopened" for line in lines), state)
 
 
-def _owed(lines: Sequence[Line], today: date) -> tuple[str, int] | None:
+def _owed(lines: Sequence[EntryData], today: date) -> tuple[str, int] | None:
     """Return the subheading and weight for the open commitment due first, or None if there is none."""
     state = fold(lines)
     if state is None or state.phase not in LIVE:
@@ -234,8 +260,8 @@ def _owed(lines: Sequence[Line], today: date) -> tuple[str, int] | None:
         return None
     due, owner = min(waiting)
     if due < today:
-        return f"说好{day(due, today)}，还没有办完", 5
-    return f"{owner}答应{day(due, today)}以前办好", 4
+        return f"说好{format_chinese_date(due, today)}，还没有办完", 5
+    return f"{owner}答应{format_chinese_date(due, today)}以前办好", 4
 
 
 def gist(text: str) -> str:
@@ -258,13 +284,15 @@ def _solved(key: str, title: str, done: str, deck: str) -> tuple[str, str]:
     if len(title) > ASKING or title.endswith(("？", "。", "！")):
         return title, deck
     if not done:
-        return way(key, (f"{title}？\n解决了", deck), (title, deck))
-    return way(key, (f"{title}？\n解决了", done), (title, deck), (title, f"{done}：解决了"), (title, f"解决了：{done}"))
+        return choose_wording(key, (f"{title}？\n解决了", deck), (title, deck))
+    return choose_wording(
+        key, (f"{title}？\n解决了", done), (title, deck), (title, f"{done}：解决了"), (title, f"解决了：{done}")
+    )
 
 
 def _ended(fact: Fact, days: int) -> tuple[str, int]:
     decks = {
-        "solved": (f"从说起来到解决，{few(max(1, days))}天", 6),
+        "solved": (f"从说起来到解决，{format_chinese_count(max(1, days))}天", 6),
         "explained": ("没有办成，为什么", 5),
         "unjudged": ("办完了，没有人来评", 3),
     }
@@ -277,6 +305,6 @@ TURN: dict[str, Callable[[Fact, int], tuple[str, int]]] = {
     "explained": lambda _fact, _days: ("办不成，原因说清楚", 5),
     "delivered": lambda _fact, _days: ("办完了，等提意见的邻居来评", 5),
     "met": lambda _fact, _days: ("坐下来谈过了", 4),
-    "milestone": lambda fact, _days: (f"排进计划，下一步{day(as_day(fact['due']))}以前", 4),
+    "milestone": lambda fact, _days: (f"排进计划，下一步{format_chinese_date(as_day(fact['due']))}以前", 4),
     "promised": lambda _fact, _days: ("", 4),  # see `_owed`
 }

@@ -11,9 +11,9 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.rules import clock
 from mulin.apps.voice.rules.state import ANSWERING, LIVE, Matter, as_day, as_moment
-from mulin.core.records.days import end_of
-from mulin.core.records.writing import Line as Said
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import end_of_day
+from mulin.core.records.writing import EntryData as Said
+from mulin.core.refusals import Refusal, require
 
 STILL: dict[str, Any] = {"paused_until": None, "paused_at": None, "unpaused_due": None}  # no pause is running
 # The listed reasons for a pause: a local default, printed where it is used.
@@ -28,19 +28,19 @@ PAUSES = {
 
 def paused(state: Matter, said: Said) -> Matter:
     """Pause a matter's clock until a date, within its response class's total pause allowance."""
-    need(state.phase in ANSWERING and state.due, _("这件事现在没有在走的时限。"))
-    need(state.paused_until is None, _("事项已经挂起。"))
+    require(state.phase in ANSWERING and state.due, _("这件事现在没有在走的时限。"))
+    require(state.paused_until is None, _("事项已经挂起。"))
     until, due = as_day(said.payload["until"]), state.due
-    need(end_of(until) > said.at, _("挂起的截止日期已经过了。"))
+    require(end_of_day(until) > said.at, _("挂起的截止日期已经过了。"))
     days = clock.stood(said.at, until)
     if state.pause_limit is not None and state.paused_days + days > state.pause_limit:
         left = state.pause_limit - state.paused_days
-        need(left > 0, _("这类事的时限一共只能停 %(most)s 天，已经停满了。") % {"most": state.pause_limit})
+        require(left > 0, _("这类事的时限一共只能停 %(most)s 天，已经停满了。") % {"most": state.pause_limit})
         text = _("这类事的时限一共只能停 %(most)s 天，还能停 %(left)s 天，最晚停到 %(day)s。")
         raise Refusal(text % {"most": state.pause_limit, "left": left, "day": until - timedelta(days=days - left)})
     if "due" in said.payload:
         after = as_moment(said.payload["due"])
-        need(due and after >= due, _("暂停不能让时限变早。"))
+        require(due and after >= due, _("暂停不能让时限变早。"))
     else:
         after = clock.paused_on(due or said.at, at=said.at, until=until)
     moved = _moved(state, said)
@@ -70,14 +70,14 @@ def _moved(state: Matter, said: Said) -> Matter:
 
 def resumed(state: Matter, said: Said) -> Matter:
     """Resume a matter's paused clock, giving back the unused days of the pause."""
-    need(state.paused_until, _("事项没有挂起。"))
+    require(state.paused_until, _("事项没有挂起。"))
     until, due, days = state.paused_until or said.at.date(), state.due, state.paused_days
-    if due is not None and end_of(until) > said.at:
+    if due is not None and end_of_day(until) > said.at:
         if "due" not in said.payload:
             due = clock.paused_back(due, at=said.at, until=until)
         elif said.payload["due"]:
             due = as_moment(said.payload["due"])
-            need(state.unpaused_due and state.due and state.unpaused_due <= due <= state.due, _("时限算得不对。"))
+            require(state.unpaused_due and state.due and state.unpaused_due <= due <= state.due, _("时限算得不对。"))
         if state.paused_at is not None:
             days -= clock.stood(state.paused_at, until) - clock.gone(state.paused_at, said.at)
     moved = _moved(state, said)
@@ -87,6 +87,6 @@ def resumed(state: Matter, said: Said) -> Matter:
 
 def late_told(state: Matter, said: Said) -> Matter:
     """Record that an overdue matter was reported to the next level up."""
-    need(state.phase in LIVE and state.due and state.due <= said.at, _("这件事没有晚。"))
-    need(said.payload["step"] == state.told + 1, _("晚了要一级一级往上报，不能重复，也不能跳。"))
+    require(state.phase in LIVE and state.due and state.due <= said.at, _("这件事没有晚。"))
+    require(said.payload["step"] == state.told + 1, _("晚了要一级一级往上报，不能重复，也不能跳。"))
     return replace(state, told=state.told + 1)

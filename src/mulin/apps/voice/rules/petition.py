@@ -14,9 +14,9 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core import laws
 from mulin.core.laws import Provision
-from mulin.core.records.days import local_day
-from mulin.core.records.writing import Line
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import EntryData
+from mulin.core.refusals import Refusal, require
 
 RECEIVED, ACCEPTED, DECLINED, EXTENDED, ANSWERED, SERVED = (
     "petition_received",
@@ -92,10 +92,10 @@ class State:
         return (SERVED,) if self.unserved else FOLLOWS.get(self.stage, ())
 
 
-def _served(state: State, said: Line) -> State:
+def _served(state: State, said: EntryData) -> State:
     day = date.fromisoformat(said.payload["on"])
-    need(state.since <= day <= local_day(said.at), _("送达的日子不能早于出具文书的那天，也不能晚于今天。"))
-    need(said.payload["way"] in WAYS, _("请选是怎么送达的。"))
+    require(state.since <= day <= to_local_date(said.at), _("送达的日子不能早于出具文书的那天，也不能晚于今天。"))
+    require(said.payload["way"] in WAYS, _("请选是怎么送达的。"))
     # The period for requesting a review runs only from an answer that actually reached the speaker.
     received = state.stage == ANSWERED and said.payload["way"] != UNREACHABLE
     return replace(
@@ -110,28 +110,28 @@ def _extended(state: State, days: int) -> State:
     if state.answer_by is None or state.since > state.answer_by:
         raise Refusal(str(_("期限已经过了，不能再延期，请马上答复。")))
     most = state.limits.extra_days
-    need(
+    require(
         0 < days <= most - state.extended,
         _("一共最多延长 %(most)s 天，还能延长 %(left)s 天。") % {"most": most, "left": most - state.extended},
     )
     return replace(state, extended=state.extended + days, answer_by=state.answer_by + timedelta(days=days))
 
 
-def step(state: State, said: Line) -> State:
+def step(state: State, said: EntryData) -> State:
     """Return a petition's state after one more entry; the voice's other entries leave it unchanged."""
     if said.verb not in {*LETTERS, SERVED}:
         return state
-    need(not state.unserved or said.verb == SERVED, _("上一份文书还没有送达，请先记下送达。"))
-    need(said.verb in state.next, _("这一步现在不能办，可能同事刚办过。"))
+    require(not state.unserved or said.verb == SERVED, _("上一份文书还没有送达，请先记下送达。"))
+    require(said.verb in state.next, _("这一步现在不能办，可能同事刚办过。"))
     if said.verb == SERVED:
         return _served(state, said)
-    after = replace(state, stage=said.verb, since=local_day(said.at), unserved=True)
+    after = replace(state, stage=said.verb, since=to_local_date(said.at), unserved=True)
     if said.verb == ACCEPTED:
         return replace(after, answer_by=after.since + timedelta(days=state.limits.answer_days))
     return _extended(after, said.payload["days"]) if said.verb == EXTENDED else after
 
 
-def fold(lines: Sequence[Line]) -> State:
+def fold(lines: Sequence[EntryData]) -> State:
     """Return a petition's state from its entries, under the time limits stored in the first one."""
     first = next((line.payload for line in lines if line.verb == RECEIVED), None)
     if first is None:

@@ -14,9 +14,9 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.rules.pausing import STILL
 from mulin.apps.voice.rules.state import ANSWERING, Matter, Phase, Promise, as_day, as_moment
-from mulin.core.records.days import end_of
-from mulin.core.records.writing import Line as Said
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import end_of_day
+from mulin.core.records.writing import EntryData as Said
+from mulin.core.refusals import Refusal, require
 
 NEAREST = {"clock": "nearest"}
 
@@ -25,7 +25,7 @@ def _clock(state: Matter, said: Said) -> datetime | None:
     if said.payload.get("clock") == NEAREST["clock"]:
         return state.nearest
     days = [promise.due for promise in state.open_promises]
-    return end_of(max(days)) if days else state.due
+    return end_of_day(max(days)) if days else state.due
 
 
 def _with(state: Matter, changed: Promise) -> Matter:
@@ -43,7 +43,7 @@ def _open(state: Matter, said: Said) -> Promise:
 
 def promised(state: Matter, said: Said) -> Matter:
     """Add a commitment with its due date to a matter's state."""
-    need(state.phase in ANSWERING, _("现在不能承诺：这件事不在办理中。"))
+    require(state.phase in ANSWERING, _("现在不能承诺：这件事不在办理中。"))
     fact = said.payload
     after = replace(
         state,
@@ -58,28 +58,28 @@ def promised(state: Matter, said: Said) -> Matter:
 def brought_forward(state: Matter, said: Said) -> Matter:
     """Move a commitment to an earlier date, which needs no approval."""
     promise, day = _open(state, said), as_day(said.payload["due"])
-    need(day < promise.due, _("这一天不比原来的早。"))
+    require(day < promise.due, _("这一天不比原来的早。"))
     after = _with(state, replace(promise, wanted=None).with_due_date(day))
     return replace(after, due=_clock(after, said))
 
 
 def date_proposed(state: Matter, said: Said) -> Matter:
     """Record a request for a later date; the deadline is unchanged until somebody else approves it."""
-    need(state.phase is Phase.PROMISED and state.open_promises, _("还没有承诺，没有日子可改。"))
+    require(state.phase is Phase.PROMISED and state.open_promises, _("还没有承诺，没有日子可改。"))
     due = as_day(said.payload["due"])
     if "id" not in said.payload:
-        need(due > max(promise.due for promise in state.open_promises), _("新的日子要比原来的晚。"))
+        require(due > max(promise.due for promise in state.open_promises), _("新的日子要比原来的晚。"))
         return replace(state, proposal=due)
     promise = _open(state, said)
-    need(due > promise.due, _("新的日子要比原来的晚。"))
+    require(due > promise.due, _("新的日子要比原来的晚。"))
     return replace(_with(state, replace(promise, wanted=due)), proposal=None)
 
 
 def date_agreed(state: Matter, said: Said) -> Matter:
     """Make the requested later date the due date of a commitment or plan."""
-    need(state.asked_day, _("没有待审核的延期申请。"))
+    require(state.asked_day, _("没有待审核的延期申请。"))
     if state.phase is Phase.PLANNED and state.proposal:
-        return replace(state, due=end_of(state.proposal), proposal=None)
+        return replace(state, due=end_of_day(state.proposal), proposal=None)
     if "id" in said.payload:
         promise = _open(state, said)
         day = promise.wanted or state.proposal
@@ -100,7 +100,7 @@ def date_agreed(state: Matter, said: Said) -> Matter:
 
 def date_refused(state: Matter, said: Said) -> Matter:
     """Drop the requested later date, keeping the promised one."""
-    need(state.asked_day, _("没有待审核的延期申请。"))
+    require(state.asked_day, _("没有待审核的延期申请。"))
     if said.payload.get("id"):
         state = _with(state, replace(_open(state, said), wanted=None))
     return replace(state, proposal=None)
@@ -108,13 +108,13 @@ def date_refused(state: Matter, said: Said) -> Matter:
 
 def missed(state: Matter, said: Said) -> Matter:
     """Make the earliest open commitment the deadline, even where the latest one had been."""
-    need(state.phase is Phase.PROMISED, _("还没有承诺，没有日子可改。"))
+    require(state.phase is Phase.PROMISED, _("还没有承诺，没有日子可改。"))
     return replace(state, due=_clock(state, said))
 
 
 def delivered(state: Matter, said: Said) -> Matter:
     """Mark a commitment as delivered; after the last one the evaluation window opens."""
-    need(state.phase is Phase.PROMISED, _("还没有承诺过，请先承诺时限。"))
+    require(state.phase is Phase.PROMISED, _("还没有承诺过，请先承诺时限。"))
     after = _with(state, replace(_open(state, said), delivered=True))
     if after.open_promises:
         return replace(after, due=_clock(after, said))
@@ -131,7 +131,7 @@ def delivered(state: Matter, said: Said) -> Matter:
 
 def released(state: Matter, said: Said) -> Matter:
     """Drop a commitment whose resolution was revoked; if no other is open, the holder must answer again."""
-    need(state.phase is Phase.PROMISED, _("这项承诺已经办结，或者没有这项承诺。"))
+    require(state.phase is Phase.PROMISED, _("这项承诺已经办结，或者没有这项承诺。"))
     gone = _open(state, said)
     others = tuple(one for one in state.promises if one is not gone)
     after = replace(state, promises=others, released=state.released | {gone.id})

@@ -14,9 +14,9 @@ from __future__ import annotations
 
 from enum import StrEnum
 
-from mulin.core.records.rates import LEAST, Rate, Z
+from mulin.core.records.rates import MIN_SAMPLE_SIZE, Rate, Z
 
-__all__ = ["LEAST", "Rate", "Which", "Z", "months"]
+__all__ = ["MIN_SAMPLE_SIZE", "Rate", "Which", "Z", "months"]
 
 
 class Which(StrEnum):

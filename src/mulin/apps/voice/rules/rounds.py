@@ -11,7 +11,7 @@ from dataclasses import replace
 from enum import StrEnum
 
 from mulin.apps.voice.rules.state import Matter, Result, Round
-from mulin.core.records.writing import Line as Said
+from mulin.core.records.writing import EntryData as Said
 
 ANSWERS = frozenset({"promised", "milestone", "delivered", "explained"})
 PLEASED = 4  # of five: 满意, 很满意

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 from enum import StrEnum
 
-from mulin.core.records.days import end_of
+from mulin.core.records.days import end_of_day
 
 FIRST_RULES = date(2000, 1, 1)  # entries that do not name the version of their class mean the first one
 MEETING_LEVEL = 3
@@ -214,7 +214,7 @@ class Matter:
     @property
     def nearest(self) -> datetime | None:
         """Return the deadline of the open commitment that is due first, or else the matter's deadline."""
-        return end_of(min(promise.due for promise in self.open_promises)) if self.open_promises else self.due
+        return end_of_day(min(promise.due for promise in self.open_promises)) if self.open_promises else self.due
 
     @property
     def asked_day(self) -> date | None:

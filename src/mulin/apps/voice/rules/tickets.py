@@ -12,9 +12,9 @@ from dataclasses import replace
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.rules.state import Matter, as_moment
-from mulin.core.records.writing import Line as Said
-from mulin.core.refusals import need
-from mulin.core.typed import plain
+from mulin.core.records.writing import EntryData as Said
+from mulin.core.refusals import require
+from mulin.core.typed import normalize_input
 
 DUE_SET, SAVED = "ticket_due_set", "ticket_reply_saved"  # entries: of the matter, and of the voice
 _TELEPHONE = re.compile(r"(?<!\d)(?:1[3-9]\d[ -]?\d{4}[ -]?\d{4}|0\d{2,3}[ -]?\d{7,8}|\d{17}[\dXx])(?!\d)")
@@ -23,7 +23,7 @@ _ANYBODY = re.compile(r"(?:匿名|保密|热心|某)?(?:用户|市民|群众|居
 
 def normalise_ticket(number: str) -> str:
     """Return a ticket number as stored: characters of one width, without spaces."""
-    return "".join(plain(number).split())
+    return "".join(normalize_input(number).split())
 
 
 def leave_out_caller(text: str, name: str, phone: str) -> str:
@@ -56,7 +56,7 @@ def with_limit(state: Matter, voice: str, due: str) -> Matter:
 
 def due_set(state: Matter, said: Said) -> Matter:
     """Set, change or remove the hotline deadline of one of a matter's voices."""
-    need(said.payload["voice"] in state.voices, _("这条诉求不在这个事项里。"))
+    require(said.payload["voice"] in state.voices, _("这条诉求不在这个事项里。"))
     return with_limit(state, said.payload["voice"], said.payload["due"])
 
 

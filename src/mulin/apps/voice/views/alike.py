@@ -18,13 +18,13 @@ from mulin.apps.voice.actions.joining import link_own
 from mulin.apps.voice.queries.alike import READ, alike
 from mulin.apps.voice.views.remembering import remember
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.places.queries import community_of
-from mulin.core.records.numbering import parse
+from mulin.core.places.queries import find_community_of_path
+from mulin.core.records.numbering import parse_register_number
 from mulin.core.refusals import Refusal
-from mulin.core.submit import press
+from mulin.core.submit import refusal_as_message
 
 PATIENCE = timedelta(minutes=15)  # to find the card and type its PIN
 
@@ -34,10 +34,10 @@ def _home(viewer: Viewer, chosen: str) -> Place | None:
     if chosen.isdecimal() and len(chosen) < 10:
         return Place.objects.filter(pk=int(chosen)).first()
     me = Person.objects.filter(uuid=viewer.person).first() if viewer.person else None
-    return community_of(me.place_path) if me else None
+    return find_community_of_path(me.place_path) if me else None
 
 
-@page(everybody=True, get=False, post=True)
+@declare_page_access(everybody=True, get=False, post=True)
 def typing(request: Request) -> HttpResponse:
     """Render the fragment of public matters similar to what a resident is typing; the text is not stored."""
     viewer = request.viewer
@@ -50,12 +50,14 @@ def typing(request: Request) -> HttpResponse:
     return render(request, "voice/alike_typing.html", {"alike": found, "public": True})
 
 
-@page(everybody=True, get=False, post=True)
+@declare_page_access(everybody=True, get=False, post=True)
 def me_too(request: Request, number: str) -> HttpResponse:
     """Link a resident's already recorded voice to the matter that they chose."""
     viewer = request.viewer
     try:
-        matter = link_own(voice=number, matter=parse(request.POST.get("number", "")), by=viewer, now=timezone.now())
+        matter = link_own(
+            voice=number, matter=parse_register_number(request.POST.get("number", "")), by=viewer, now=timezone.now()
+        )
     except Refusal as no:
         messages.error(request, str(no))
         return redirect("voice:said", number=number)
@@ -79,7 +81,7 @@ def by_card(number: str) -> str:
     return reverse("access:card") + "?" + urlencode({"next": back})
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def recognise(request: Request, number: str) -> HttpResponse:
     """Reopen a receipt after card sign-in; a POST attributes its voice to the resident, who may then evaluate."""
     if request.method != "POST":
@@ -91,7 +93,7 @@ def recognise(request: Request, number: str) -> HttpResponse:
             return redirect(reverse("voice:slip_door") + "?" + urlencode({"number": number}))
         remember(request, number)
         return redirect("voice:slip", number=number)
-    with press(request):
+    with refusal_as_message(request):
         speakers.recognise(number=number, by=request.viewer, now=timezone.now())
         messages.success(request, _("好的，办完了也请您评。"))
     return redirect("voice:slip", number=number)

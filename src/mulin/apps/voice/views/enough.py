@@ -25,14 +25,18 @@ def refuse_many(request: Request, form: forms.Form, *, now: datetime) -> bool:
     viewer = request.viewer
     if viewer.can_somewhere("voice.record"):
         return False
-    sender, address = viewer.person or viewer.ref, limits.address_of(request)
+    sender, address = viewer.person or viewer.ref, limits.get_client_ip(request)
     words = "" if sender else form.cleaned_data.get("words") or form.cleaned_data.get("text", "")
     if not sender and (recording := form.cleaned_data.get("recording")):
         words += recording.sha256
-    enough = limits.hit(f"say:{sender or address} {words}", limit=A_DAY, window=DAY, now=now)
-    if enough and (sender or limits.hit(f"say-from:{address}", limit=FROM_ONE_ADDRESS, window=DAY, now=now)):
+    enough = limits.consume_attempt(f"say:{sender or address} {words}", limit=A_DAY, window=DAY, now=now)
+    if enough and (
+        sender or limits.consume_attempt(f"say-from:{address}", limit=FROM_ONE_ADDRESS, window=DAY, now=now)
+    ):
         return False
-    if idempotency.is_used(form.cleaned_data.get("key", "")):  # sent again for her receipt: it stores nothing
+    if idempotency.is_form_token_used(
+        form.cleaned_data.get("key", "")
+    ):  # sent again for her receipt: it stores nothing
         return False
     form.add_error(None, _("今天从这里说的太多了。请明天再说，或者打值班电话，我们替您记。"))
     return True

@@ -15,10 +15,10 @@ from mulin.apps.voice.queries.petitions import letters
 from mulin.apps.voice.rules import petition as rules
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
-from mulin.core.pdf_response import as_pdf, in_large
-from mulin.core.places.queries import duty_phone, full_address, street
-from mulin.core.records.writing import lines_of
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.pdf_response import needs_large_print, render_pdf_response
+from mulin.core.places.queries import choose_duty_phone, find_subdistrict, format_full_address
+from mulin.core.records.writing import load_thread_entries
 from mulin.engines import typeset
 
 
@@ -26,13 +26,13 @@ def find(viewer: Viewer, number: str, verb: str) -> Petition:
     """Return the petition with this number, or raise `Http404` unless the viewer has the permission."""
     rows = Petition.objects.select_related("voice__thread", "voice__words", "voice__speaker", "voice__place")
     row = get_object_or_404(rows, voice__thread__number=number)
-    gate.need(viewer, verb, row)
+    gate.require_permission(viewer, verb, row)
     return row
 
 
 def file_of(row: Petition) -> dict[str, Any]:
     """Return the template context that a petition's speaker page and staff page share."""
-    lines = lines_of(row.voice.thread)
+    lines = load_thread_entries(row.voice.thread)
     return {
         "row": row,
         "number": row.voice.thread.number,
@@ -43,33 +43,33 @@ def file_of(row: Petition) -> dict[str, Any]:
     }
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def petition(request: Request, number: str) -> HttpResponse:
     """Show a petition's deadlines, letters and right to review to its speaker."""
     return render(request, "voice/petition.html", file_of(find(request.viewer, number, "read")))
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def letter(request: Request, number: str, order: int) -> HttpResponse:
     """Return one of a petition's letters as a PDF, always in Chinese."""
     voice = find(request.viewer, number, "read").voice
     with translation.override("zh-hans"):
-        issued = letters(lines_of(voice.thread))
-        address = voice.address or full_address(voice.speaker.place if voice.speaker else voice.place)
+        issued = letters(load_thread_entries(voice.thread))
+        address = voice.address or format_full_address(voice.speaker.place if voice.speaker else voice.place)
     if not 1 <= order <= len(issued):
         raise Http404
     one, speaker = issued[order - 1], voice.speaker or voice.speaker_group
     name = (speaker.name if speaker else voice.speaker_name)[:100] or "信访人"
     sheet = typeset.Letter(
         sender=one.sender,
-        phone=duty_phone(street()),
+        phone=choose_duty_phone(find_subdistrict()),
         recipient=[name, address[:120]],
         day=one.day,
         subject=one.title,
         greeting=f"{name}：",
         paragraphs=[*one.paragraphs, f"来问的时候，请报编号 {number}。"],
         signature=[f"{one.sender}（盖章）"],
-        large=in_large(voice.speaker_id),
+        large=needs_large_print(voice.speaker_id),
     )
     discloses = disclosed_by([voice], gettext_noop("打印信访的告知书"), field="address")
-    return as_pdf("letter", sheet, file=f"{number}-{order}", discloses=discloses)
+    return render_pdf_response("letter", sheet, file=f"{number}-{order}", discloses=discloses)

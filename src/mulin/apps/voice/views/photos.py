@@ -9,31 +9,31 @@ from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.disclosures import disclosed_by
 from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
 from mulin.core import gate, storage
-from mulin.core.exports import as_download
+from mulin.core.exports import mark_as_download
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.records.models import Attachment
 
 
 def _may_see(viewer: Viewer, voice: Voice) -> bool:
-    if gate.may(viewer, "read", voice):
+    if gate.has_permission(viewer, "read", voice):
         return True
     matter = Matter.objects.filter(links__voice=voice, links__undone_at=None).select_related("holder").first()
-    return matter is not None and voice.state not in Voice.GONE and gate.may(viewer, "work", matter)
+    return matter is not None and voice.state not in Voice.GONE and gate.has_permission(viewer, "work", matter)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def photo(request: Request, uuid: str) -> HttpResponse:
     """Serve a photo or document sent with a voice; anybody without access gets a 404."""
     viewer = request.viewer
     row = Attachment.objects.filter(uuid=uuid, role__in=RESIDENT_PHOTO_ROLES).first()
     rows = Voice.objects.select_related("thread", "speaker", "speaker_group")
     voice = rows.filter(thread=row.thread_id).first() if row else None
-    if row is None or voice is None or not _may_see(viewer, voice) or (data := storage.read(row.path)) is None:
+    if row is None or voice is None or not _may_see(viewer, voice) or (data := storage.read_file(row.path)) is None:
         raise Http404
     response = HttpResponse(data, content_type=row.content_type)
     if row.content_type != "image/jpeg":
         discloses = disclosed_by([voice], gettext_noop("下载交来的文件"), field="words")
-        as_download(response, f"{row.uuid}.pdf", discloses=discloses)
+        mark_as_download(response, f"{row.uuid}.pdf", discloses=discloses)
     response["Cache-Control"] = "private, no-store"
     return response

@@ -20,10 +20,10 @@ from mulin.apps.voice.queries.rates import BY, PARTS, Narrow, Three
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import Which, months
 from mulin.core.groups.models import Group
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
-from mulin.core.places.queries import asked_place, communities
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import clean_public_place_path, list_communities
+from mulin.core.records.days import to_local_date
 
 ROWS = 20
 SPANS = {1: gettext_lazy("这个月"), 3: gettext_lazy("最近三个月"), 12: gettext_lazy("最近一年")}
@@ -48,7 +48,7 @@ def month_name(month: int) -> str:
 
 def this_month(now: datetime) -> int:
     """Return the local month as a number such as 202611."""
-    return int(f"{local_day(now):%Y%m}")
+    return int(f"{to_local_date(now):%Y%m}")
 
 
 def span_of(now: datetime, span: int = 3) -> Narrow:
@@ -75,7 +75,7 @@ def narrow_of(request: Request, now: datetime) -> tuple[Narrow, Chosen]:
     span = int(get["span"]) if get.get("span") in {str(span) for span in SPANS} else 3
     month = asked_month(get.get("month", ""))
     wanted = {
-        "place": asked_place(get.get("place", "")),
+        "place": clean_public_place_path(get.get("place", "")),
         "unit": _uuid(get.get("unit", "")),
         "category": get.get("category", "")[:40].replace("\x00", ""),
     }
@@ -102,7 +102,7 @@ def _lines(by: str, found: dict[Any, Three], chosen: Chosen) -> list[Line]:
     """Return a named row per group with figures: places in order, months latest first, others largest first."""
     names: dict[Any, tuple[str, Chosen]]
     if by == "community":
-        names = {place.path: (place.title, {"place": place.path}) for place in communities()}
+        names = {place.path: (place.title, {"place": place.path}) for place in list_communities()}
     elif by == "unit":
         units = Group.objects.filter(pk__in=found)
         names = {unit.pk: (unit.title, {"unit": str(unit.uuid)}) for unit in units}
@@ -123,14 +123,14 @@ def _with(chosen: Chosen, more: Chosen) -> Chosen:
     return both
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def overview(request: Request) -> HttpResponse:
     """Show the answered, solved and satisfied rates, with a table by community, unit, category or month."""
     now = timezone.now()
     narrow, chosen = narrow_of(request, now)
     by = request.GET.get("by", "")
     by = by if by in BY else "community"
-    least = rates.least_on(local_day(now))
+    least = rates.least_on(to_local_date(now))
     lines = _lines(by, rates.table(by, narrow, now=now, least=least), chosen)
     context = {
         "three": rates.three(narrow, now=now, least=least).named(),
@@ -147,7 +147,7 @@ def overview(request: Request) -> HttpResponse:
     return render(request, "voice/rates.html", context)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def rows(request: Request) -> HttpResponse:
     """List the rounds counted in one figure of the rates page."""
     now = timezone.now()

@@ -11,10 +11,10 @@ from django.utils.translation import gettext_noop
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES
 from mulin.core import gate, storage
-from mulin.core.access.actions.looks import record_looks
+from mulin.core.access.actions.looks import write_access_log_rows
 from mulin.core.access.models import Look
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.records import sound
 from mulin.core.records.models import Attachment
 
@@ -25,20 +25,20 @@ def _log_hearing(viewer: Viewer, voice: Voice, now: datetime) -> None:
     subject, purpose = voice.speaker.uuid if voice.speaker else voice.uuid, gettext_noop("听录音")
     earlier = Look.objects.filter(subject=subject, viewer=viewer.ref, purpose=purpose, at__gt=now - ONE_HEARING)
     if viewer.ref and not earlier.exists():  # whoever is not signed in holds her slip
-        record_looks(subjects=[subject], field="words", purpose=purpose, by=viewer, now=now)
+        write_access_log_rows(subjects=[subject], field="words", purpose=purpose, by=viewer, now=now)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def play_recording(request: Request, uuid: str) -> HttpResponse:
     """Serve a recording, or the byte range that a player asks for; anybody without access gets a 404."""
     row = Attachment.objects.filter(uuid=uuid, role__in=RECORDING_ROLES).first()
     rows = Voice.objects.select_related("thread", "speaker", "speaker_group")
     voice = rows.filter(thread=row.thread_id).first() if row else None
-    if row is None or voice is None or not gate.may(request.viewer, "read", voice):
+    if row is None or voice is None or not gate.has_permission(request.viewer, "read", voice):
         raise Http404
-    data = storage.read(row.path)
+    data = storage.read_file(row.path)
     if data is None:
         raise Http404
     if request.method == "GET":
         _log_hearing(request.viewer, voice, timezone.now())
-    return sound.serve(request, data, row.content_type)
+    return sound.serve_recording(request, data, row.content_type)

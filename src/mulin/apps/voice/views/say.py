@@ -29,16 +29,16 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.meetings.beforehand import ITEM, WORDS
 from mulin.core.meetings.models import Meeting
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility, Place
-from mulin.core.places.queries import by_address, communities, community_of
+from mulin.core.places.queries import find_community_of_path, find_place_by_address, list_communities
 from mulin.core.records.models import Thread
-from mulin.core.submit import status, submit
+from mulin.core.submit import get_form_status_code, refusal_as_form_error
 
 
 def _place(community: Place, door: str) -> Place:
-    return (by_address(community.path, door) if door.strip() else None) or community
+    return (find_place_by_address(community.path, door) if door.strip() else None) or community
 
 
 def _about(request: Request) -> Matter | None:
@@ -58,7 +58,7 @@ def _meeting(request: Request) -> Meeting | None:
     """Return the meeting to which the resident is sending an agenda item or a statement, or None."""
     if request.GET.get("send") not in {ITEM, WORDS}:
         return None
-    rows = gate.visible(Meeting.objects.select_related("thread"), request.viewer, "read")
+    rows = gate.filter_visible(Meeting.objects.select_related("thread"), request.viewer, "read")
     return rows.filter(thread__number=request.GET.get("about", "").replace("\x00", "")).first()
 
 
@@ -104,7 +104,7 @@ def _record(
     )
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def say(request: Request) -> HttpResponse:
     """Show the form in which a resident submits a voice, record it and redirect to its receipt."""
     viewer, now = request.viewer, timezone.now()
@@ -112,25 +112,25 @@ def say(request: Request) -> HttpResponse:
     about, spot, meeting, send = _about(request), _spot(request), _meeting(request), request.GET.get("send", "")
     initial: dict[str, object] = {}
     if about:
-        initial = {"community": community_of(about.place_path), "words": _("我这里也一样。")}
+        initial = {"community": find_community_of_path(about.place_path), "words": _("我这里也一样。")}
     elif meeting:
         words = _("给“%(title)s”提个议题：") if send == ITEM else _("“%(title)s”我来不了，我想说：")
-        initial = {"community": community_of(meeting.place_path), "words": words % {"title": meeting.title}}
+        initial = {"community": find_community_of_path(meeting.place_path), "words": words % {"title": meeting.title}}
         initial["kind"] = Kind.IDEA
     elif asked := _asked_about(request):
         words = _("关于 %(number)s（%(title)s）：") % {"number": asked.number, "title": asked.title}
-        initial = {"community": community_of(asked.place_path), "words": words}
+        initial = {"community": find_community_of_path(asked.place_path), "words": words}
     elif spot:
-        initial = {"community": community_of(spot.place_path), "where": spot.title}
+        initial = {"community": find_community_of_path(spot.place_path), "where": spot.title}
     files = request.FILES or None
-    form = SayForm(request.POST or None, files, communities=communities(), known=me is not None, initial=initial)
+    form = SayForm(request.POST or None, files, communities=list_communities(), known=me is not None, initial=initial)
     if meeting:
         form.fields["words"].help_text = _("准备会议的社工会看到，可能在会上念，不念您的名字。凭回执能看答复。")
         for name in ("where", "at_home"):
             form.fields[name].widget = HiddenInput()
     if request.method == "POST" and form.is_valid() and not refuse_many(request, form, now=now):
         record = partial(_record, form, me, spot, viewer, now, to=(meeting, send) if meeting else None)
-        with submit(form, "words", files="photos"):
+        with refusal_as_form_error(form, "words", files="photos"):
             slip = joining.say_too(about=about.thread.number, record=record, by=viewer, now=now) if about else record()
             number = slip.voice.thread.number
             remember(request, number, key=form.cleaned_data["key"])
@@ -138,4 +138,4 @@ def say(request: Request) -> HttpResponse:
             return redirect("voice:said", number=number)
     follows = not viewer.ref.startswith("login:")
     context = {"form": form, "me": me, "about": about, "meeting": meeting, "send": send, "would_follow": follows}
-    return render(request, "voice/say.html", context, status=status(request))
+    return render(request, "voice/say.html", context, status=get_form_status_code(request))

@@ -32,11 +32,11 @@ from mulin.apps.voice.views.remembering import KEYS, remember
 from mulin.core.access import limits
 from mulin.core.gate import Viewer
 from mulin.core.meetings.queries import announced
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
-from mulin.core.records.numbering import BadNumber, parse
-from mulin.core.records.queries import as_of
-from mulin.core.submit import press, status, submit
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
+from mulin.core.records.numbering import BadNumber, parse_register_number
+from mulin.core.records.queries import pin_register_head
+from mulin.core.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
 TRIES, TRIES_OF_A_HALL = 8, 60  # wrong secrets in an hour: for one number, and from one address, which many share
 
@@ -48,7 +48,7 @@ def _said(request: Request, number: str) -> tuple[Voice, str]:
     return voice, secret if secret and slips.fits(voice, secret) else ""
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def said(request: Request, number: str) -> HttpResponse:
     """Thank the resident and show the new receipt to copy or print, for as long as the session lasts."""
     voice, secret = _said(request, number)
@@ -69,7 +69,7 @@ def said(request: Request, number: str) -> HttpResponse:
     return render(request, "voice/said.html", context)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def said_pdf(request: Request, number: str) -> HttpResponse:
     """Return the newly issued receipt as a PDF."""
     voice, secret = _said(request, number)
@@ -78,7 +78,7 @@ def said_pdf(request: Request, number: str) -> HttpResponse:
     return slips_pdf(request, [slips.Slip(voice, secret)], "a5")
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def door(request: Request) -> HttpResponse:
     """Ask for a receipt's number and secret; its QR code fills in only the number."""
     form = SlipForm(request.POST or None, initial={"number": request.GET.get("number", "")})
@@ -95,13 +95,13 @@ def door(request: Request) -> HttpResponse:
 def _open(request: Request, form: SlipForm) -> str:
     now = timezone.now()
     try:
-        number = parse(form.cleaned_data["number"])
+        number = parse_register_number(form.cleaned_data["number"])
     except BadNumber as bad:
         form.add_error("number", str(bad))
         return ""
-    buckets = {f"slip:{number}": TRIES, f"slip-from:{limits.address_of(request)}": TRIES_OF_A_HALL}
+    buckets = {f"slip:{number}": TRIES, f"slip-from:{limits.get_client_ip(request)}": TRIES_OF_A_HALL}
     for bucket, limit in buckets.items():
-        if not limits.hit(bucket, limit=limit, window=timedelta(hours=1), now=now):
+        if not limits.consume_attempt(bucket, limit=limit, window=timedelta(hours=1), now=now):
             form.add_error(None, _("试得太多了，请一小时以后再试，或者打值班电话。"))
             return ""
     voice = Voice.objects.select_related("thread").filter(thread__number=number).first()
@@ -110,7 +110,7 @@ def _open(request: Request, form: SlipForm) -> str:
         return ""
     for bucket in buckets:
         # Only wrong secrets count towards the limits.
-        limits.give_back(bucket)
+        limits.refund_attempt(bucket)
     remember(request, number)
     return number
 
@@ -129,14 +129,16 @@ def _show(request: Request, voice: Voice, *, status: int = 200, **forms: Any) ->
         shown = matter_page(hers.matter, now=now)
         drawn = rendered(shown, now=now)
     elif hers.matter:
-        with as_of(hers.head):
+        with pin_register_head(hers.head):
             drawn = body(hers.matter)
     context: dict[str, Any] = {
         "own": hers,
         "to_judge": shown.to_judge if shown else (),
         "by_card": "" if request.viewer.person or not hers.follows else by_card(voice.thread.number),
         "body": drawn,
-        "announced": announced.about({voice.thread.number, (hers.matter or voice).thread.number}, today=local_day(now)),
+        "announced": announced.list_announced_meetings(
+            {voice.thread.number, (hers.matter or voice).thread.number}, today=to_local_date(now)
+        ),
         "judge_form": JudgeForm(),
         "more_form": MoreForm(),
         "again_form": MoreForm(),
@@ -154,7 +156,7 @@ def _show(request: Request, voice: Voice, *, status: int = 200, **forms: Any) ->
     return render(request, "voice/slip.html", context, status=status)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def slip(request: Request, number: str) -> HttpResponse:
     """Show a voice, its status and the speaker's actions to the holder of its receipt."""
     _viewer, voice = _own(request, number)
@@ -178,14 +180,14 @@ def _became(matter: Matter, *, solved: bool) -> str:
     return (_("说解决了的没有过半，现在由%(holder)s接着办。") if solved else _("现在由%(holder)s接着办。")) % on
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def judge(request: Request, number: str) -> HttpResponse:
     """Record the evaluation (请您评一评) that a speaker submits with a receipt or card."""
     viewer, voice = _own(request, number)
     form = JudgeForm(request.POST or None, request.FILES or None)
     if request.method == "POST" and form.is_valid():
         data = form.cleaned_data
-        with submit(form, files="photos"):
+        with refusal_as_form_error(form, files="photos"):
             matter = judging.judge(
                 voice=number,
                 heard=data["heard"] == "yes",
@@ -206,7 +208,7 @@ def judge(request: Request, number: str) -> HttpResponse:
             if became := _became(matter, solved=solved):
                 messages.info(request, became)
             return redirect("voice:slip", number=number)
-    return _show(request, voice, status=status(request), judge_form=form)
+    return _show(request, voice, status=get_form_status_code(request), judge_form=form)
 
 
 def _with_words(request: Request, number: str, field: str, done: str, act: Callable[..., object]) -> HttpResponse:
@@ -214,15 +216,15 @@ def _with_words(request: Request, number: str, field: str, done: str, act: Calla
     form, now = MoreForm(request.POST or None, request.FILES or None), timezone.now()
     if request.method == "POST" and form.is_valid() and not refuse_many(request, form, now=now):
         data = form.cleaned_data
-        with submit(form, "text", files="photos"):
+        with refusal_as_form_error(form, "text", files="photos"):
             files = {"photos": sent(data), "recording": data["recording"]}
             act(data["text"], **files, for_unit=True, by=viewer, now=now, key=data["key"])
             messages.success(request, done)
             return redirect("voice:slip", number=number)
-    return _show(request, voice, status=status(request), **{field: form})
+    return _show(request, voice, status=get_form_status_code(request), **{field: form})
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def more(request: Request, number: str) -> HttpResponse:
     """Add a speaker's supplement to their own voice."""
     return _with_words(
@@ -234,7 +236,7 @@ def more(request: Request, number: str) -> HttpResponse:
     )
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def again(request: Request, number: str) -> HttpResponse:
     """Reopen a closed matter because its speaker reports that the problem is back."""
     return _with_words(
@@ -255,13 +257,13 @@ _DONE: dict[str, Callable[[], str]] = {
 }
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def own_act(request: Request, number: str, what: str) -> HttpResponse:
     """Confirm, then run a speaker's action: confirm, publish or hide the words, withdraw, or withdraw and erase."""
     viewer, voice = _own(request, number)
     if request.method == "POST":
         now = timezone.now()
-        with press(request):
+        with refusal_as_message(request):
             own.act(number=number, what=what, text="", by=viewer, now=now)
             messages.success(request, _DONE[what]())
         return redirect("voice:slip", number=number)

@@ -27,14 +27,14 @@ from mulin.apps.voice.queries.paging import Deep
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core import gate
 from mulin.core.exports import NOBODY, render_printout
-from mulin.core.gate import PASSER_BY
-from mulin.core.meetings.queries import course
-from mulin.core.notifications.follow_form import offer
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import asked_place, communities, homes
-from mulin.core.records.days import local_day
-from mulin.core.records.fragment_cache import built
-from mulin.core.submit import status
+from mulin.core.gate import ANONYMOUS
+from mulin.core.meetings.queries import list_related_meetings
+from mulin.core.notifications.follow_form import handle_follow_form
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import clean_public_place_path, list_cached_communities, list_communities
+from mulin.core.records.days import to_local_date
+from mulin.core.records.fragment_cache import get_cached_fragment
+from mulin.core.submit import get_form_status_code
 
 
 def filters_of(request: Request) -> Filters:
@@ -42,24 +42,24 @@ def filters_of(request: Request) -> Filters:
     get = request.GET
     return Filters(
         state=get.get("state", ""),
-        place_path=asked_place(get.get("place", "")),
+        place_path=clean_public_place_path(get.get("place", "")),
         category=get.get("category", "") if get.get("category", "") in categories.names() else "",
         words=get.get("q", "")[:60],
     )
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def matter_list(request: Request) -> HttpResponse:
     """Show the public list of matters (大家的事), cached because it is the same for everybody."""
 
     def draw() -> SafeString:
         now = timezone.now()
         filters = filters_of(request)
-        rows = Deep(matters(PASSER_BY, filters, now=now), ROWS).get_page(request.GET.get("page"))
+        rows = Deep(matters(ANONYMOUS, filters, now=now), ROWS).get_page(request.GET.get("page"))
         narrowed = (
             filters.words,
             STATES.get(filters.state),
-            next((one.title for one in homes() if one.path == filters.place_path), ""),
+            next((one.title for one in list_cached_communities() if one.path == filters.place_path), ""),
             categories.names().get(filters.category) if filters.category else "",
         )
         context = {
@@ -70,12 +70,14 @@ def matter_list(request: Request) -> HttpResponse:
             "filters": filters,
             "states": STATES,
             "categories": categories.names(),
-            "communities": communities(),
+            "communities": list_communities(),
             "now": now,
         }
         return render_to_string("voice/matters_found.html", context)
 
-    return render(request, "voice/matter_list.html", {"found": built(f"matters?{request.GET.urlencode()}", draw)})
+    return render(
+        request, "voice/matter_list.html", {"found": get_cached_fragment(f"matters?{request.GET.urlencode()}", draw)}
+    )
 
 
 def _whole(matter: Matter) -> SafeString:
@@ -87,14 +89,14 @@ def _whole(matter: Matter) -> SafeString:
             "matter": matter,
             "window_ends": last_moment(matter.window_ends),
             "body": body(matter),
-            "course": course([number], PASSER_BY),
+            "course": list_related_meetings([number], ANONYMOUS),
         }
         return render_to_string("voice/thread_whole.html", context)
 
-    return built(f"thread.{number}", draw)
+    return get_cached_fragment(f"thread.{number}", draw)
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 def thread(request: Request, number: str) -> HttpResponse:
     """Show a thread's public page: a matter in full, or only the status of a voice."""
     now = timezone.now()
@@ -102,34 +104,34 @@ def thread(request: Request, number: str) -> HttpResponse:
     if found is not None:
         if found.phase == Phase.MERGED:
             return redirect("voice:thread", number=found.merged_into)
-        follow = offer(request, found.thread, going_on=found.phase != Phase.CLOSED)
+        follow = handle_follow_form(request, found.thread, going_on=found.phase != Phase.CLOSED)
         if follow.done:
             return redirect("voice:thread", number=number)
         context = {"matter": found, "whole": _whole(found), "offer": follow, "live": LIVE}
-        return render(request, "voice/thread.html", context, status=status(request))
+        return render(request, "voice/thread.html", context, status=get_form_status_code(request))
     voice = Voice.objects.select_related("thread").filter(thread__number=number).first()
     if voice is None or request.method == "POST":
         raise Http404
     return render(request, "voice/voice_public.html", {"voice": voice, "now": now})
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def large(request: Request, number: str) -> HttpResponse:
     """Show a matter in large print, to be read aloud at the counter or taken home."""
     viewer = request.viewer
     rows = Matter.objects.select_related(*WHOLE)
-    matter = gate.get(rows, viewer, "print", thread__number=number)
+    matter = gate.get_visible_or_404(rows, viewer, "print", thread__number=number)
     now = timezone.now()
     return render_printout(
         request, "voice/thread_large.html", {"matter_page": matter_page(matter, now=now), "now": now}, discloses=NOBODY
     )
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 def large_pdf(request: Request, number: str) -> HttpResponse:
     """Return a matter in large print as a PDF."""
     viewer = request.viewer
     rows = Matter.objects.select_related(*WHOLE)
-    matter = gate.get(rows, viewer, "print", thread__number=number)
+    matter = gate.get_visible_or_404(rows, viewer, "print", thread__number=number)
     now = timezone.now()
-    return paper.large_pdf(matter_page(matter, now=now), today=local_day(now))
+    return paper.large_pdf(matter_page(matter, now=now), today=to_local_date(now))

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from mulin.apps.voice.models import WeChatMessage
 from mulin.apps.voice.wechat import links
-from mulin.core.notifications.models import Way, Wish
+from mulin.core.notifications.models import Channel, Wish
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import communities, community_of, community_path
+from mulin.core.places.queries import find_community_of_path, get_community_path, list_communities
 
 SHORTEST = 3  # characters of a name that is looked for inside a sentence
 
@@ -14,32 +14,32 @@ SHORTEST = 3  # characters of a name that is looked for inside a sentence
 def find_bare_community(text: str) -> Place | None:
     """Return the community whose name is the whole text, with or without 社区 or 村."""
     said = "".join(filter(str.isalnum, text))
-    found = [one for one in communities() if said and one.name in {said, f"{said}社区", f"{said}村"}]
+    found = [one for one in list_communities() if said and one.name in {said, f"{said}社区", f"{said}村"}]
     return found[0] if len(found) == 1 else None
 
 
 def find_named_community(text: str) -> Place | None:
     """Return the one community that the text names, itself or by one of its compounds or hamlets."""
-    inner = Place.objects.filter(parent__in=communities()).exclude(kind__in=(Kind.BUILDING, Kind.DOOR))
-    for places in (communities(), inner):
+    inner = Place.objects.filter(parent__in=list_communities()).exclude(kind__in=(Kind.BUILDING, Kind.DOOR))
+    for places in (list_communities(), inner):
         named = [(name, path) for name, path in places.values_list("name", "path") if name in text]
-        paths = {community_path(path) for name, path in named if len(name) >= SHORTEST}
+        paths = {get_community_path(path) for name, path in named if len(name) >= SHORTEST}
         if paths:
-            return community_of(paths.pop()) if len(paths) == 1 else None
+            return find_community_of_path(paths.pop()) if len(paths) == 1 else None
     return None
 
 
 def find_known_community(sender: links.Sender, openid: str) -> Place | None:
     """Return the community of a sender's last message, else of their receipts, else of their notifications."""
     earlier = WeChatMessage.objects.filter(sender_mac__in=sender).exclude(community_path="").order_by("-pk")
-    told = Wish.objects.filter(way=Way.WECHAT, address=openid, person__left_on=None).order_by("-set_at", "-pk")
-    known = {one.path: one for one in communities()}
+    told = Wish.objects.filter(way=Channel.WECHAT, address=openid, person__left_on=None).order_by("-set_at", "-pk")
+    known = {one.path: one for one in list_communities()}
     for paths in (
         earlier.values_list("community_path", flat=True)[:1],
         links.list_receipts(sender).values_list("place_path", flat=True),
         told.values_list("person__place_path", flat=True),
     ):
-        for path in map(community_path, paths):
+        for path in map(get_community_path, paths):
             if path in known:
                 return known[path]
     return next(iter(known.values())) if len(known) == 1 else None

@@ -17,12 +17,12 @@ from django.views.decorators.cache import never_cache
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.rules.words import tidy
 from mulin.apps.voice.wechat.receiving import Incoming, Outcome, receive_message
-from mulin.core.notifications.official_account import get_account_or_404
+from mulin.core.notifications.official_account import get_official_account_or_404
 from mulin.core.notifications.ports import OPENID
 from mulin.core.notifications.wechat_messages import LARGEST, BadMessageError, BadSignatureError
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import community_of
+from mulin.core.places.queries import find_community_of_path
 from mulin.core.refusals import Refusal
 
 MEDIA_ID = re.compile(r"[!-~]{1,256}")
@@ -49,7 +49,7 @@ def _read_incoming(fields: Mapping[str, str]) -> Incoming | None:
 def _describe_outcome(request: Request, message: Incoming, outcome: Outcome, subject: str) -> str:
     if outcome is Outcome.COMMUNITY:
         return _("好的，您接下来说的事交给%(place)s。请说吧。") % {"place": Place.objects.get(path=subject).title}
-    place = community_of(Voice.objects.get(thread__number=subject).place_path)
+    place = find_community_of_path(Voice.objects.get(thread__number=subject).place_path)
     names = {"number": subject, "place": place and place.title}
     if outcome is Outcome.ADDED:
         lines = [_("补在 %(number)s 里了，交给%(place)s。要说另一件事，请用“另外”开头。") % names]
@@ -84,11 +84,11 @@ def _answer(request: Request, fields: Mapping[str, str], now: datetime) -> str:
         return _("这一条没有记下。%(why)s") % {"why": refusal}
 
 
-@page(everybody=True, post=True, program=True)
+@declare_page_access(everybody=True, post=True, program=True)
 @never_cache
 def receive(request: Request) -> HttpResponse:
     """Echo WeChat's verification of the server URL, or process and answer a message."""
-    envelope, now, query = get_account_or_404().envelope, timezone.now(), request.GET.dict()
+    envelope, now, query = get_official_account_or_404().envelope, timezone.now(), request.GET.dict()
     if envelope is None:
         raise Http404
     try:

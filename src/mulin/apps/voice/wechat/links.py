@@ -16,16 +16,16 @@ from mulin.apps.voice.models import Voice, WeChatLink, WeChatMessage
 from mulin.core.access import tokens
 from mulin.core.access.actions.logins import end_sessions
 from mulin.core.access.models import Card, Login
-from mulin.core.people.merging import Merging
+from mulin.core.people.merging import MergeContext
 from mulin.core.people.models import Person
-from mulin.core.people.personal_data import Row
+from mulin.core.people.personal_data import PersonalDataRow
 
 Sender = Sequence[str]
 
 
 def hash_openid(openid: str) -> Sender:
     """Return the MACs that stand for an openid in tables and sessions."""
-    return tokens.macs("wechat", openid)
+    return tokens.compute_macs_for_all_keys("wechat", openid)
 
 
 def list_usable_cards() -> QuerySet[Card]:
@@ -75,13 +75,13 @@ def list_links_of(*people: Person) -> QuerySet[WeChatLink]:
     return WeChatLink.objects.filter(Q(card__person__in=people) | Q(voice__speaker__in=people))
 
 
-def describe_links(person: Person) -> Iterator[Row]:
+def describe_links(person: Person) -> Iterator[PersonalDataRow]:
     """Yield a person's WeChat links as rows of their personal data export."""
     for link in list_links_of(person).select_related("voice__thread").order_by("pk"):
         what = link.voice.thread.number if link.voice else _("邻里卡")
-        yield Row(link.linked_at, _("用微信登录"), _("绑定了微信"), what)
+        yield PersonalDataRow(link.linked_at, _("用微信登录"), _("绑定了微信"), what)
 
 
-def end_merged_links(work: Merging) -> None:
+def end_merged_links(work: MergeContext) -> None:
     """Delete the WeChat links of two merged person records, so that neither opens what the other held."""
     end_links(list_links_of(work.kept, work.other))

@@ -12,12 +12,12 @@ from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Voice, WeChatMessage
 from mulin.core import jobs
 from mulin.core.gate import Viewer
-from mulin.core.jobs.work import Work
+from mulin.core.jobs.work import JobRun
 from mulin.core.notifications.message import UndeliverableError
-from mulin.core.notifications.official_account import find_account
+from mulin.core.notifications.official_account import find_official_account
 from mulin.core.records import sound
-from mulin.core.records.sound import BadSound, Sound
-from mulin.core.refusals import attempt
+from mulin.core.records.sound import BadSound, ValidatedRecording
+from mulin.core.refusals import catch_refusal
 
 JOB = "voice.wechat_media"
 TRIES = 5  # over 36 minutes; WeChat keeps a file for three days
@@ -28,15 +28,15 @@ WHAT = {"image": "照片", "voice": "语音"}
 GONE, UNREACHABLE = "微信没有给出这个文件。", "几次都没能从微信取回。"
 
 
-def _download(work: Work, row: WeChatMessage) -> Photo | Sound | str:
+def _download(work: JobRun, row: WeChatMessage) -> Photo | ValidatedRecording | str:
     """Return a message's file, or a sentence saying why there is none; raise `OSError` to be retried."""
-    account = find_account()
+    account = find_official_account()
     if account is None:
         return UNREACHABLE
     try:
         with work.held():
             data = account.fetch_media(row.media_key)
-            return Photo(data) if row.media_type == "image" else sound.check(data)
+            return Photo(data) if row.media_type == "image" else sound.validate_recording(data)
     except BadSound as refusal:
         return str(refusal)
     except UndeliverableError:
@@ -47,19 +47,19 @@ def _download(work: Work, row: WeChatMessage) -> Photo | Sound | str:
         return UNREACHABLE
 
 
-def _add_to_report(number: str, media_type: str, file: Photo | Sound | str, now: datetime) -> None:
+def _add_to_report(number: str, media_type: str, file: Photo | ValidatedRecording | str, now: datetime) -> None:
     """Add a file to a voice as a supplement or, if it cannot be kept, a note saying so for worker and sender."""
     by = Viewer(slips=frozenset([number]))
-    with attempt() as tried, transaction.atomic():
+    with catch_refusal() as tried, transaction.atomic():
         if isinstance(file, Photo):
             intake.correct(number=number, words=PHOTO, photos=[file], by=by, now=now)
-        elif isinstance(file, Sound):
+        elif isinstance(file, ValidatedRecording):
             intake.correct(number=number, words="", recording=file, by=by, now=now)
     if why := file if isinstance(file, str) else tried.why:
         intake.correct(number=number, words=LOST.format(what=WHAT[media_type], why=why), by=by, now=now)
 
 
-def fetch_media(work: Work) -> None:
+def fetch_media(work: JobRun) -> None:
     """Fetch one message's file from WeChat, unless its voice was withdrawn or erased meanwhile."""
     waiting = WeChatMessage.objects.filter(pk=work.facts["message"]).exclude(media_key="")
     wanted = waiting.exclude(voice__state__in=Voice.GONE).select_related("voice__thread")

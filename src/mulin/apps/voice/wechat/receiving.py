@@ -15,12 +15,12 @@ from mulin.apps.voice.rules.words import name_report_aloud, name_report_photo
 from mulin.apps.voice.wechat import communities, links, media
 from mulin.core import jobs
 from mulin.core.access import limits, tokens
-from mulin.core.access.viewers import viewer_of
-from mulin.core.gate import PASSER_BY, SYSTEM, Grant
+from mulin.core.access.viewers import build_login_viewer
+from mulin.core.gate import ANONYMOUS, SYSTEM, Grant
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 A_DAY = 30  # messages of one sender
@@ -50,14 +50,14 @@ class Outcome(StrEnum):
 
 def receive_message(message: Incoming, now: datetime) -> tuple[Outcome, str]:
     """Store a message and return its outcome and voice number or community path; a repeat gets the first result."""
-    key = "wechat:" + tokens.mac("wechat-message", f"{message.openid} {message.message_id}")
+    key = "wechat:" + tokens.compute_mac("wechat-message", f"{message.openid} {message.message_id}")
     with transaction.atomic():
-        result = idempotency.claim(key, now=now)
+        result = idempotency.claim_form_token(key, now=now)
         if result is None:
-            if not limits.hit(f"wechat:{message.openid}", limit=A_DAY, window=timedelta(days=1), now=now):
+            if not limits.consume_attempt(f"wechat:{message.openid}", limit=A_DAY, window=timedelta(days=1), now=now):
                 raise Refusal(_("今天从这里说的太多了。请明天再说，或者打值班电话，我们替您记。"))
             result = " ".join(_store(message, now))
-            idempotency.settle(key, result)
+            idempotency.store_form_token_result(key, result)
     outcome, _space, subject = result.partition(" ")
     return Outcome(outcome), subject
 
@@ -74,7 +74,7 @@ def _store(message: Incoming, now: datetime) -> tuple[Outcome, str]:
     sender, text = links.hash_openid(message.openid), message.text
     card = links.find_card(sender)
     person = card.person if card else None
-    by = viewer_of(person.login, today=local_day(now), powers=False) if person else PASSER_BY
+    by = build_login_viewer(person.login, today=to_local_date(now), powers=False) if person else ANONYMOUS
     bare = None if person else communities.find_bare_community(text)
     named = None if person else bare or communities.find_named_community(text)
     voice = None if text.startswith(NEW_SUBJECT) else _find_open_voice(sender, person, now)
@@ -107,7 +107,7 @@ def _store(message: Incoming, now: datetime) -> tuple[Outcome, str]:
     row.voice, row.media_type, row.media_key = voice, message.media_type, message.media_id
     row.save()
     if message.media_type:
-        jobs.ask(media.JOB, by=SYSTEM, now=now, facts={"message": row.pk})
+        jobs.enqueue_job(media.JOB, by=SYSTEM, now=now, facts={"message": row.pk})
     return outcome, voice.thread.number
 
 

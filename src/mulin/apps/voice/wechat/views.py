@@ -21,8 +21,8 @@ from mulin.apps.voice.wechat import links
 from mulin.core.access import pending, sessions
 from mulin.core.access.models import Card
 from mulin.core.access.viewers import SLIPS
-from mulin.core.notifications.official_account import get_account_or_404
-from mulin.core.pages import Request, page
+from mulin.core.notifications.official_account import get_official_account_or_404
+from mulin.core.pages import Request, declare_page_access
 
 ASKED, SENDER = "wechat.asked", "wechat.sender"  # session keys: the authorisation under way, and whom it found
 PATIENCE = timedelta(minutes=10)  # to come back from WeChat
@@ -40,7 +40,7 @@ def _open_linked(request: Request, sender: links.Sender) -> bool:
     numbers = set(links.list_receipts(sender).values_list("thread__number", flat=True))
     signed_in = bool(request.viewer.ref)
     if card:
-        sessions.sign_in(request, card.person.login, how=sessions.CARD)
+        sessions.start_session(request, card.person.login, how=sessions.CARD)
     if numbers:
         request.session[SLIPS] = sorted({*request.session.get(SLIPS, ()), *numbers})
     if card or (numbers and not signed_in):
@@ -48,18 +48,18 @@ def _open_linked(request: Request, sender: links.Sender) -> bool:
     return bool(card or numbers)
 
 
-@page(everybody=True)
+@declare_page_access(everybody=True)
 @never_cache
 def sign_in(request: Request) -> HttpResponse:
     """Redirect to WeChat's authorisation and handle the return; with `link`, only identify the user for linking."""
-    account, now = get_account_or_404(), timezone.now()
+    account, now = get_official_account_or_404(), timezone.now()
     if "state" not in request.GET:
         state = secrets.token_hex(16)
         request.session[ASKED] = {
             "state": state,
             "until": int((now + PATIENCE).timestamp()),
             "link": "link" in request.GET,
-            "next": pending.safe(request, request.GET.get("next", "")),
+            "next": pending.clean_redirect_url(request, request.GET.get("next", "")),
         }
         return redirect(account.authorize_url(request.build_absolute_uri(request.path), state))
     asked = request.session.pop(ASKED, None)
@@ -103,11 +103,11 @@ def _list_own_links(request: Request, sender: links.Sender) -> QuerySet[WeChatLi
     return WeChatLink.objects.filter(own)
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 @never_cache
 def manage_links(request: Request) -> HttpResponse:
     """Show the card and receipts that this WeChat user can open, and link or unlink them."""
-    get_account_or_404()
+    get_official_account_or_404()
     now = timezone.now()
     sender = _get_sender(request, now)
     card, receipts = links.find_card(sender), list(links.list_receipts(sender))

@@ -1,48 +1,48 @@
 """Actions on sign-in and access: logins, roles, passwords, cards, links and the access log."""
 
-from mulin.core.access.actions.cards import issue_card, revoke_card, sign_in_by_card, unlock_card
-from mulin.core.access.actions.keys import make_key, revoke_key
-from mulin.core.access.actions.links import make_unit_link, use_unit_link
+from mulin.core.access.actions.cards import issue_neighbour_card, revoke_card, sign_in_by_card, unlock_card
+from mulin.core.access.actions.keys import create_api_key, revoke_api_key
+from mulin.core.access.actions.links import create_unit_link, redeem_unit_link
 from mulin.core.access.actions.logins import (
     create_staff_login,
     create_unit_login,
     disable_login,
     enable_login,
-    link_resident,
+    link_login_to_resident,
 )
-from mulin.core.access.actions.looks import look, seal_looks, seal_looks_until
-from mulin.core.access.actions.passwords import give_first_password, set_password, sign_in_by_password
-from mulin.core.access.actions.roles import end_role, grant_role
-from mulin.core.access.actions.second import begin_second_factor, prove_second_factor, reset_second_factor
-from mulin.core.access.actions.standing_in import back_again, stand_in
-from mulin.core.access.sessions import step_into
+from mulin.core.access.actions.looks import log_access, seal_access_log_hour, seal_pending_access_log
+from mulin.core.access.actions.passwords import issue_initial_password, set_password, sign_in_by_password
+from mulin.core.access.actions.roles import grant_role, revoke_role
+from mulin.core.access.actions.second import reset_second_factor, start_second_factor_setup, verify_second_factor_code
+from mulin.core.access.actions.standing_in import appoint_stand_in, end_stand_in
+from mulin.core.access.sessions import sign_in_as_demo_user
 
 __all__ = [
-    "back_again",
-    "begin_second_factor",
+    "appoint_stand_in",
+    "create_api_key",
     "create_staff_login",
+    "create_unit_link",
     "create_unit_login",
     "disable_login",
     "enable_login",
-    "end_role",
-    "give_first_password",
+    "end_stand_in",
     "grant_role",
-    "issue_card",
-    "link_resident",
-    "look",
-    "make_key",
-    "make_unit_link",
-    "prove_second_factor",
+    "issue_initial_password",
+    "issue_neighbour_card",
+    "link_login_to_resident",
+    "log_access",
+    "redeem_unit_link",
     "reset_second_factor",
+    "revoke_api_key",
     "revoke_card",
-    "revoke_key",
-    "seal_looks",
-    "seal_looks_until",
+    "revoke_role",
+    "seal_access_log_hour",
+    "seal_pending_access_log",
     "set_password",
+    "sign_in_as_demo_user",
     "sign_in_by_card",
     "sign_in_by_password",
-    "stand_in",
-    "step_into",
+    "start_second_factor_setup",
     "unlock_card",
-    "use_unit_link",
+    "verify_second_factor_code",
 ]

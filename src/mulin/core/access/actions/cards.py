@@ -10,13 +10,13 @@ from django.db.models import F
 from django.utils.translation import gettext as _
 
 from mulin.core.access import tokens
-from mulin.core.access.actions.acts import acting, need
+from mulin.core.access.actions.acts import require_permission_or_system, write_access_entries
 from mulin.core.access.actions.logins import end_sessions
 from mulin.core.access.models import Card, Login
 from mulin.core.access.refusals import BadPin, CardLocked, ShownOnce, WrongCard
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.records.idempotency import claim
+from mulin.core.records.idempotency import claim_form_token
 from mulin.core.refusals import Refusal
 
 TRIES = 5
@@ -31,12 +31,12 @@ class IssuedCard:
     pin: str = field(repr=False)
 
 
-def _pins(card_uuid: object, pin: str) -> list[str]:
+def _compute_pin_macs(card_uuid: object, pin: str) -> list[str]:
     """Return the PIN's MACs under the secret keys, so that a stolen database cannot be brute-forced."""
-    return tokens.macs("pin", f"{card_uuid}:{pin}")
+    return tokens.compute_macs_for_all_keys("pin", f"{card_uuid}:{pin}")
 
 
-def issue_card(person: Person, *, by: Viewer, now: datetime, pin: str = "", key: str = "") -> IssuedCard:
+def issue_neighbour_card(person: Person, *, by: Viewer, now: datetime, pin: str = "", key: str = "") -> IssuedCard:
     """Issue a resident a neighbour card and revoke any earlier one; without `pin` a random one is drawn.
 
     Raises
@@ -44,28 +44,30 @@ def issue_card(person: Person, *, by: Viewer, now: datetime, pin: str = "", key:
     BadPin
         Not six digits, or one that everybody tries first.
     """
-    need(by, "card.issue", person.place_path)
+    require_permission_or_system(by, "card.issue", person.place_path)
     if person.left_on or person.guest:
         raise Refusal(_("%(name)s不在这里住，不能发邻里卡。") % {"name": person.name})
-    chosen = tokens.read_pin(pin) if pin else tokens.new_pin()
-    if not tokens.is_pin(chosen) or tokens.is_simple(chosen):
+    chosen = tokens.normalize_pin(pin) if pin else tokens.generate_pin()
+    if not tokens.is_well_formed_pin(chosen) or tokens.is_guessable_pin(chosen):
         raise BadPin
-    token = tokens.new_token()
-    card = Card(number=tokens.new_number(), person=person, token_mac=tokens.mac("card", token), issued_at=now)
-    card.pin = make_password(_pins(card.uuid, chosen)[0])  # slow on purpose, so before the transaction
-    with acting(person.place_path, by=by, now=now) as acts:
-        if claim(key, now=now) is not None:
+    token = tokens.generate_token()
+    card = Card(
+        number=tokens.generate_card_number(), person=person, token_mac=tokens.compute_mac("card", token), issued_at=now
+    )
+    card.pin = make_password(_compute_pin_macs(card.uuid, chosen)[0])  # slow on purpose, so before the transaction
+    with write_access_entries(person.place_path, by=by, now=now) as acts:
+        if claim_form_token(key, now=now) is not None:
             # The token and PIN are not stored, so a repeated submission cannot show them again.
             raise ShownOnce
         for former in Card.objects.filter(person=person, revoked_at=None):
-            _revoke(former, now=now)
+            _revoke_card_and_sessions(former, now=now)
             acts.add_entry("card.revoked", card=str(former.uuid))
         card.save()
         acts.add_entry("card.issued", card=str(card.uuid))
     return IssuedCard(card, token, chosen)
 
 
-def _revoke(card: Card, *, now: datetime) -> None:
+def _revoke_card_and_sessions(card: Card, *, now: datetime) -> None:
     Card.objects.filter(pk=card.pk).update(revoked_at=now)
     card.revoked_at = now
     login = Login.objects.filter(person=card.person).first()
@@ -75,17 +77,17 @@ def _revoke(card: Card, *, now: datetime) -> None:
 
 def revoke_card(card: Card, *, by: Viewer, now: datetime) -> None:
     """Revoke a lost or returned card, and end the sessions of its holder."""
-    need(by, "card.issue", card.person.place_path)
-    with acting(card.person.place_path, by=by, now=now) as acts:
+    require_permission_or_system(by, "card.issue", card.person.place_path)
+    with write_access_entries(card.person.place_path, by=by, now=now) as acts:
         if Card.objects.filter(pk=card.pk, revoked_at=None).exists():
-            _revoke(card, now=now)
+            _revoke_card_and_sessions(card, now=now)
             acts.add_entry("card.revoked", card=str(card.uuid))
 
 
 def unlock_card(card: Card, *, by: Viewer, now: datetime) -> None:
     """Reset a card's failed PIN attempts, at the counter and for a person the worker knows."""
-    need(by, "card.issue", card.person.place_path)
-    with acting(card.person.place_path, by=by, now=now) as acts:
+    require_permission_or_system(by, "card.issue", card.person.place_path)
+    with write_access_entries(card.person.place_path, by=by, now=now) as acts:
         if Card.objects.filter(pk=card.pk, revoked_at=None, failures__gt=0).update(failures=0, locked_at=None):
             card.failures, card.locked_at = 0, None
             acts.add_entry("card.unlocked", card=str(card.uuid))
@@ -105,7 +107,7 @@ def sign_in_by_card(card: Card | None, *, pin: str, now: datetime) -> Login:
         No such card, revoked, closed, or a wrong PIN.
 
     """
-    typed = tokens.read_pin(pin)[:20]
+    typed = tokens.normalize_pin(pin)[:20]
     if card is None:
         # Hash anyway, so that an unknown card takes as long as a known one.
         make_password(typed)
@@ -114,19 +116,19 @@ def sign_in_by_card(card: Card | None, *, pin: str, now: datetime) -> Login:
     if not usable.filter(locked_at=None, failures__lt=TRIES).update(failures=F("failures") + 1):
         make_password(typed)
         raise CardLocked if usable.exists() else WrongCard
-    if not any(check_password(mac, card.pin) for mac in _pins(card.uuid, typed)):
+    if not any(check_password(mac, card.pin) for mac in _compute_pin_macs(card.uuid, typed)):
         if usable.filter(locked_at=None, failures__gte=TRIES).update(locked_at=now):
             raise CardLocked
         raise WrongCard
     if not usable.filter(locked_at=None).update(failures=0):
         raise WrongCard
-    login = resident_login(card.person, now=now)
+    login = get_or_create_resident_login(card.person, now=now)
     if not login.is_active:
         raise WrongCard
     return login
 
 
-def resident_login(person: Person, *, now: datetime) -> Login:
+def get_or_create_resident_login(person: Person, *, now: datetime) -> Login:
     """Return a resident's login, creating it if missing; it has no password, only the card opens it."""
     login, made = Login.objects.get_or_create(
         person=person,

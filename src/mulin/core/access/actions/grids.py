@@ -10,16 +10,16 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.core.access.grid_workers import MANAGE, list_candidates
+from mulin.core.access.grid_workers import MANAGE, list_grid_worker_candidates
 from mulin.core.gate import Viewer
-from mulin.core.places.actions import clean_name
-from mulin.core.places.grids import build_grid_key
+from mulin.core.places.actions import clean_place_name
+from mulin.core.places.grids import normalize_grid_name
 from mulin.core.places.models import Grid, GridPlace, Place
-from mulin.core.places.permission import need_at
+from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.records import idempotency
-from mulin.core.records.days import local_day
-from mulin.core.refusals import Changed, need
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Changed, require
 from mulin.core.typed import phones
 
 LONGEST_NAME = 40
@@ -31,17 +31,17 @@ def compute_grid_version(grid: Grid) -> str:
     return hashlib.sha256(canon.dumps([grid.name, grid.worker, grid.phone, places]).encode()).hexdigest()[:16]
 
 
-def _store(grid: Grid, name: str, places: Collection[Place], now: datetime) -> Grid:
-    grid.name = clean_name(name, LONGEST_NAME)
-    grid.name_key = build_grid_key(grid.name)
+def _validate_and_save_grid(grid: Grid, name: str, places: Collection[Place], now: datetime) -> Grid:
+    grid.name = clean_place_name(name, LONGEST_NAME)
+    grid.name_key = normalize_grid_name(grid.name)
     twin = Grid.objects.filter(community=grid.community, name_key=grid.name_key).exclude(pk=grid.pk).first()
-    need(twin is None, _("这个社区已经有“%(name)s”了，请换个名称。") % {"name": twin})
+    require(twin is None, _("这个社区已经有“%(name)s”了，请换个名称。") % {"name": twin})
     home = grid.place_path
-    need(
-        not grid.worker or grid.worker in list_candidates([home], local_day(now))[home],
+    require(
+        not grid.worker or grid.worker in list_grid_worker_candidates([home], to_local_date(now))[home],
         _("这位同事现在不在这个社区工作，请另选一位。"),
     )
-    need(
+    require(
         all(place.path.startswith(home) and place.path != home for place in places),
         _("网格只能包含本社区的小区、楼栋和门牌。"),
     )
@@ -53,11 +53,11 @@ def _store(grid: Grid, name: str, places: Collection[Place], now: datetime) -> G
     return grid
 
 
-def _lock(community: Place) -> None:
+def _lock_community(community: Place) -> None:
     Place.objects.select_for_update(no_key=True).get(pk=community.pk)
 
 
-def add_grid(
+def create_grid(
     *,
     community: Place,
     name: str,
@@ -69,19 +69,21 @@ def add_grid(
     key: str = "",
 ) -> Grid:
     """Create a grid; a place that belonged to another grid moves to the new one."""
-    need_at(by, MANAGE, community.path)
-    need(community.kind in COMMUNITIES, _("请至少选到社区或村。"))
+    require_permission_at(by, MANAGE, community.path)
+    require(community.kind in COMMUNITIES, _("请至少选到社区或村。"))
     with transaction.atomic():
-        earlier = idempotency.claim(key, now=now)
+        earlier = idempotency.claim_form_token(key, now=now)
         if earlier and (made := Grid.objects.filter(uuid=earlier).first()):
             return made
-        _lock(community)
-        grid = Grid(community=community, place_path=community.path, worker=worker, phone=phones.clean(phone))
-        idempotency.settle(key, str(grid.uuid))
-        return _store(grid, name, places, now)
+        _lock_community(community)
+        grid = Grid(
+            community=community, place_path=community.path, worker=worker, phone=phones.clean_phone_number(phone)
+        )
+        idempotency.store_form_token_result(key, str(grid.uuid))
+        return _validate_and_save_grid(grid, name, places, now)
 
 
-def edit_grid(
+def update_grid(
     *,
     grid: Grid,
     name: str,
@@ -93,17 +95,17 @@ def edit_grid(
     based_on: str = "",
 ) -> Grid:
     """Set a grid's name, worker, telephone and places."""
-    need_at(by, MANAGE, grid.place_path)
+    require_permission_at(by, MANAGE, grid.place_path)
     with transaction.atomic():
-        _lock(grid.community)
+        _lock_community(grid.community)
         row = Grid.objects.filter(pk=grid.pk).first()
         if row is None or (based_on and compute_grid_version(row) != based_on):
             raise Changed(_("您打开以后，有人改过这个网格。您写的还在，请对照新的内容再保存一次。"))
-        row.worker, row.phone = worker, phones.clean(phone, stored=[row.phone])
-        return _store(row, name, places, now)
+        row.worker, row.phone = worker, phones.clean_phone_number(phone, stored=[row.phone])
+        return _validate_and_save_grid(row, name, places, now)
 
 
-def remove_grid(*, grid: Grid, by: Viewer) -> None:
+def delete_grid(*, grid: Grid, by: Viewer) -> None:
     """Delete a grid; its places then belong to the grid of an enclosing place, or to none."""
-    need_at(by, MANAGE, grid.place_path)
+    require_permission_at(by, MANAGE, grid.place_path)
     Grid.objects.filter(pk=grid.pk).delete()

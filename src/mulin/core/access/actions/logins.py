@@ -10,19 +10,24 @@ from uuid import UUID
 from django.db.models import F, Q
 from django.utils.translation import gettext as _
 
-from mulin.core.access.actions.acts import acting, keep_a_steward, need, need_steward
+from mulin.core.access.actions.acts import (
+    require_login_manager,
+    require_permission_or_system,
+    require_remaining_administrator,
+    write_access_entries,
+)
 from mulin.core.access.models import Login
 from mulin.core.access.refusals import BadLogin
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.idempotency import claim, settle
+from mulin.core.records.idempotency import claim_form_token, store_form_token_result
 
 USERNAME = re.compile(r"[\w.\-]{2,40}")
 
 
-def username_of(typed: str) -> str:
+def clean_username(typed: str) -> str:
     """Normalise and validate a username: lower case, no blanks, full-width characters folded.
 
     Raises
@@ -39,7 +44,7 @@ def username_of(typed: str) -> str:
     return name
 
 
-def _open(login: Login) -> Login:
+def _validate_and_save_login(login: Login) -> Login:
     if not login.display_name.strip():
         raise BadLogin(_("请写上姓名。"))
     if Login.objects.filter(username=login.username).exists():
@@ -60,14 +65,14 @@ def create_staff_login(
     key: str = "",
 ) -> Login:
     """Create a login for a staff member, without a password or role yet."""
-    need(by, "access.manage", place.path)
-    name = username_of(username)
-    with acting(place.path, by=by, now=now) as acts:
-        if (done := claim(key, now=now)) is not None:
+    require_permission_or_system(by, "access.manage", place.path)
+    name = clean_username(username)
+    with write_access_entries(place.path, by=by, now=now) as acts:
+        if (done := claim_form_token(key, now=now)) is not None:
             return Login.objects.get(uuid=UUID(done))
         if person is not None and Login.objects.filter(person=person).exists():
             raise BadLogin(_("这位居民已经有登录了。"))
-        login = _open(
+        login = _validate_and_save_login(
             Login(
                 username=name,
                 display_name=display_name,
@@ -78,11 +83,11 @@ def create_staff_login(
             )
         )
         acts.add_entry("login.opened", login=str(login.uuid), kind=login.kind, place=str(place.uuid))
-        settle(key, str(login.uuid))
+        store_form_token_result(key, str(login.uuid))
     return login
 
 
-def link_resident(login: Login, *, person: Person | None, by: Viewer, now: datetime) -> None:
+def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, now: datetime) -> None:
     """Link a staff login to its owner's resident record, or to none, so that nobody checks their own case.
 
     Her card keeps its own login: the register names workers in public, and any colleague can issue a card.
@@ -93,16 +98,16 @@ def link_resident(login: Login, *, person: Person | None, by: Viewer, now: datet
         It is no worker's login, the actor would undo her own link, or the resident is another worker.
 
     """
-    need_steward(by, login)
+    require_login_manager(by, login)
     if person is not None:
-        need(by, "access.manage", person.place_path)
+        require_permission_or_system(by, "access.manage", person.place_path)
     if login.kind != Login.Kind.STAFF:
         raise BadLogin
     if login.owner == person:
         return
     if login.owner is not None and by.ref == f"login:{login.uuid}":
         raise BadLogin(_("这件事和您自己有关，要请同事来办。"))
-    with acting(login.home, by=by, now=now) as acts:
+    with write_access_entries(login.home, by=by, now=now) as acts:
         workers = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True)
         if person is not None and workers.filter(Q(person=person) | Q(resident=person)).exists():
             raise BadLogin(_("这位居民已经有登录了。"))
@@ -117,16 +122,16 @@ def create_unit_login(
     *, username: str, display_name: str, group: Group, by: Viewer, now: datetime, key: str = ""
 ) -> Login:
     """Create a personal login for a member of a unit, without a password yet."""
-    need(by, "access.manage", group.place_path)
-    name = username_of(username)
-    with acting(group.place_path, by=by, now=now) as acts:
-        if (done := claim(key, now=now)) is not None:
+    require_permission_or_system(by, "access.manage", group.place_path)
+    name = clean_username(username)
+    with write_access_entries(group.place_path, by=by, now=now) as acts:
+        if (done := claim_form_token(key, now=now)) is not None:
             return Login.objects.get(uuid=UUID(done))
-        login = _open(
+        login = _validate_and_save_login(
             Login(username=name, display_name=display_name, kind=Login.Kind.UNIT, group=group, created_at=now)
         )
         acts.add_entry("login.opened", login=str(login.uuid), kind=login.kind, group=str(group.uuid))
-        settle(key, str(login.uuid))
+        store_form_token_result(key, str(login.uuid))
     return login
 
 
@@ -139,22 +144,22 @@ def end_sessions(login: Login) -> None:
 
 def disable_login(login: Login, *, by: Viewer, now: datetime) -> None:
     """Disable a login and end its sessions at once; it cannot sign in until it is enabled again."""
-    need_steward(by, login)
-    with acting(login.home, by=by, now=now) as acts:
+    require_login_manager(by, login)
+    with write_access_entries(login.home, by=by, now=now) as acts:
         if not Login.objects.filter(pk=login.pk, is_active=True).exists():
             return
-        keep_a_steward(login.role_grants.all(), now=now)
+        require_remaining_administrator(login.role_grants.all(), now=now)
         Login.objects.filter(pk=login.pk).update(is_active=False)
         login.is_active = False
         end_sessions(login)
         acts.add_entry("login.closed", login=str(login.uuid))
 
 
-def opened_by_mistake(login: Login, *, by: Viewer, now: datetime) -> None:
+def discard_unused_login(login: Login, *, by: Viewer, now: datetime) -> None:
     """Disable a login whose owner never set a password and free its username; the row stays for the register."""
     if login.has_usable_password() and login.first_until is None:
         raise BadLogin(_("本人已经设了密码。角色收回了，登录留着。"))
-    with acting(login.home, by=by, now=now):
+    with write_access_entries(login.home, by=by, now=now):
         disable_login(login, by=by, now=now)
         login.username = f"{login.username[:40]}~{login.uuid.hex[:8]}"
         login.set_unusable_password()
@@ -163,8 +168,8 @@ def opened_by_mistake(login: Login, *, by: Viewer, now: datetime) -> None:
 
 def enable_login(login: Login, *, by: Viewer, now: datetime) -> None:
     """Enable a disabled login again; its old sessions stay invalid."""
-    need_steward(by, login)
-    with acting(login.home, by=by, now=now) as acts:
+    require_login_manager(by, login)
+    with write_access_entries(login.home, by=by, now=now) as acts:
         if Login.objects.filter(pk=login.pk, is_active=False).update(is_active=True):
             login.is_active = True
             acts.add_entry("login.reopened", login=str(login.uuid))

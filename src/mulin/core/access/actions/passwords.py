@@ -11,7 +11,7 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.core.access import limits, tokens
-from mulin.core.access.actions.acts import acting, need_steward
+from mulin.core.access.actions.acts import require_login_manager, write_access_entries
 from mulin.core.access.actions.logins import end_sessions
 from mulin.core.access.models import Login
 from mulin.core.access.refusals import (
@@ -23,12 +23,12 @@ from mulin.core.access.refusals import (
     WrongPassword,
 )
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.records.idempotency import claim
+from mulin.core.records.idempotency import claim_form_token
 
 WINDOW = timedelta(minutes=15)
 TRIES = 10  # for one login from one address
 TRIES_ANYWHERE = 100  # for one login from all addresses: guessing from many machines
-FIRST_FOR = timedelta(days=7)
+INITIAL_PASSWORD_LIFETIME = timedelta(days=7)
 LONGEST = 512
 
 
@@ -47,13 +47,15 @@ def sign_in_by_password(*, username: str, password: str, address: str, now: date
     """
     name = Login.normalize_username("".join(username.split()).casefold())  # all spellings of a name share its tries
     here = f"password:{name}@{address}"
-    allowed = limits.hit(here, limit=TRIES, window=WINDOW, now=now)
-    if not (allowed and limits.hit(f"password-anywhere:{name}", limit=TRIES_ANYWHERE, window=WINDOW, now=now)):
+    allowed = limits.consume_attempt(here, limit=TRIES, window=WINDOW, now=now)
+    if not (
+        allowed and limits.consume_attempt(f"password-anywhere:{name}", limit=TRIES_ANYWHERE, window=WINDOW, now=now)
+    ):
         raise TooManyTries
     login = authenticate(username=name, password=password[:LONGEST])
     if login is None:
         raise WrongPassword
-    limits.forget(here)
+    limits.reset_rate_limit(here)
     if login.first_until is not None and login.first_until <= now:
         raise FirstPasswordExpired
     return login
@@ -83,24 +85,24 @@ def set_password(login: Login, *, password: str, by: Viewer) -> None:
     login.set_password(password)
     login.first_until = None
     login.save(update_fields=["password", "first_until"])
-    limits.forget(f"password-anywhere:{login.username}")
+    limits.reset_rate_limit(f"password-anywhere:{login.username}")
     end_sessions(login)
 
 
-def give_first_password(login: Login, *, by: Viewer, now: datetime, key: str = "") -> str:
+def issue_initial_password(login: Login, *, by: Viewer, now: datetime, key: str = "") -> str:
     """Issue an initial password to print: shown once, valid for a week, and changed at first use.
 
     This also resets a forgotten password. Every session of the login ends.
     """
-    need_steward(by, login)
+    require_login_manager(by, login)
     if login.kind == Login.Kind.RESIDENT:
         raise BadLogin(_("居民用邻里卡登录，没有密码。"))
-    password = tokens.new_first_password()
+    password = tokens.generate_initial_password()
     hashed = make_password(password)  # slow on purpose, so before the transaction
-    with acting(login.home, by=by, now=now) as acts:
-        if claim(key, now=now) is not None:
+    with write_access_entries(login.home, by=by, now=now) as acts:
+        if claim_form_token(key, now=now) is not None:
             raise ShownOnce
-        login.password, login.first_until = hashed, now + FIRST_FOR
+        login.password, login.first_until = hashed, now + INITIAL_PASSWORD_LIFETIME
         login.save(update_fields=["password", "first_until"])
         end_sessions(login)
         acts.add_entry("password.first", login=str(login.uuid))

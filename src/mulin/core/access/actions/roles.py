@@ -7,14 +7,19 @@ from uuid import UUID
 
 from django.utils.translation import gettext as _
 
-from mulin.core.access.actions.acts import acting, keep_a_steward, need, need_steward
+from mulin.core.access.actions.acts import (
+    require_login_manager,
+    require_permission_or_system,
+    require_remaining_administrator,
+    write_access_entries,
+)
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.refusals import BadGrant
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
-from mulin.core.records.idempotency import claim, settle
+from mulin.core.records.days import to_local_date
+from mulin.core.records.idempotency import claim_form_token, store_form_token_result
 
 
 def grant_role(
@@ -29,28 +34,28 @@ def grant_role(
     key: str = "",
 ) -> RoleGrant:
     """Grant a staff login a role for a place and all below it, by default from today and without an end."""
-    need(by, "access.manage", place.path)
-    start = starts_on or local_day(now)
+    require_permission_or_system(by, "access.manage", place.path)
+    start = starts_on or to_local_date(now)
     if role not in ROLES:
         raise BadGrant(_("没有“%(role)s”这个角色。") % {"role": role})
     if login.kind != Login.Kind.STAFF:
         raise BadGrant(_("只有工作人员的登录可以担任角色。"))
     if ends_on is not None and ends_on < start:
         raise BadGrant(_("结束的日子在开始之前。"))
-    with acting(place.path, by=by, now=now) as acts:
-        if (done := claim(key, now=now)) is not None:
+    with write_access_entries(place.path, by=by, now=now) as acts:
+        if (done := claim_form_token(key, now=now)) is not None:
             return RoleGrant.objects.get(uuid=UUID(done))
         if not Login.objects.filter(pk=login.pk, is_active=True).exists():
             raise BadGrant(_("这个登录已经停用了。"))
         if RoleGrant.objects.current(start).filter(login=login, role=role, place=place).exists():
             raise BadGrant(_("这个角色已经给过了。"))
         grant = RoleGrant.objects.create(login=login, role=role, place=place, starts_on=start, ends_on=ends_on)
-        acts.add_entry("role.granted", **grant_refs(grant))
-        settle(key, str(grant.uuid))
+        acts.add_entry("role.granted", **build_grant_payload(grant))
+        store_form_token_result(key, str(grant.uuid))
     return grant
 
 
-def grant_refs(grant: RoleGrant) -> dict[str, str]:
+def build_grant_payload(grant: RoleGrant) -> dict[str, str]:
     """Return a role grant's register entry payload, which `mulin verify` compares with the table."""
     away = {"for": str(grant.stands_for.uuid)} if grant.stands_for else {}
     return {
@@ -64,13 +69,13 @@ def grant_refs(grant: RoleGrant) -> dict[str, str]:
     }
 
 
-def end_role(grant: RoleGrant, *, by: Viewer, now: datetime) -> None:
+def revoke_role(grant: RoleGrant, *, by: Viewer, now: datetime) -> None:
     """Revoke a role grant from the next request on."""
-    need(by, "access.manage", grant.place.path)
-    need_steward(by, grant.login)
-    with acting(grant.place.path, by=by, now=now) as acts:
+    require_permission_or_system(by, "access.manage", grant.place.path)
+    require_login_manager(by, grant.login)
+    with write_access_entries(grant.place.path, by=by, now=now) as acts:
         rows = RoleGrant.objects.filter(pk=grant.pk, ended_at=None)
-        keep_a_steward(rows, now=now)
+        require_remaining_administrator(rows, now=now)
         if rows.update(ended_at=now):
             grant.ended_at = now
             acts.add_entry("role.ended", grant=str(grant.uuid))

@@ -9,7 +9,7 @@ from django.shortcuts import get_object_or_404
 from django.utils.translation import gettext as _
 
 from mulin.core.access.models import Login, SavedView
-from mulin.core.access.naming import uuids_of
+from mulin.core.access.naming import parse_ref_uuids
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal
 
@@ -18,17 +18,17 @@ MOST_VIEWS = 10  # of one list: more tabs would not be read
 
 def list_saved_views(viewer: Viewer, path: str) -> QuerySet[SavedView]:
     """Return the viewer's saved filters for the list at this path."""
-    return SavedView.objects.filter(login__uuid__in=uuids_of([viewer.ref], "login:"), path=path).order_by("pk")
+    return SavedView.objects.filter(login__uuid__in=parse_ref_uuids([viewer.ref], "login:"), path=path).order_by("pk")
 
 
-def save_view(*, name: str, path: str, query: str, by: Viewer) -> SavedView:
+def create_saved_view(*, name: str, path: str, query: str, by: Viewer) -> SavedView:
     """Save a list's filters under a name, replacing the worker's saved view of the same name."""
-    login = get_object_or_404(Login, uuid__in=uuids_of([by.ref], "login:"))
+    login = get_object_or_404(Login, uuid__in=parse_ref_uuids([by.ref], "login:"))
     if list_saved_views(by, path).exclude(name=name).count() >= MOST_VIEWS:
         raise Refusal(_("一张表最多存 %(n)s 个视图，请先删除不用的。") % {"n": MOST_VIEWS})
     return SavedView.objects.update_or_create(login=login, path=path, name=name, defaults={"query": query})[0]
 
 
-def delete_view(*, uuid: UUID, path: str, by: Viewer) -> None:
+def delete_saved_view(*, uuid: UUID, path: str, by: Viewer) -> None:
     """Delete one of the worker's saved list views, if it still exists."""
     list_saved_views(by, path).filter(uuid=uuid).delete()

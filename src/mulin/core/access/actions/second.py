@@ -7,18 +7,18 @@ from datetime import datetime, timedelta
 from django.db import transaction
 
 from mulin.core.access import limits
-from mulin.core.access.actions.acts import acting, need_steward
+from mulin.core.access.actions.acts import require_login_manager, write_access_entries
 from mulin.core.access.actions.logins import end_sessions
 from mulin.core.access.models import Login, SecondFactor
 from mulin.core.access.refusals import TooManyTries, WrongCode
-from mulin.core.access.tokens import read_pin
+from mulin.core.access.tokens import normalize_pin
 from mulin.core.gate import Viewer
 
 TRIES = 10
 WINDOW = timedelta(minutes=15)
 
 
-def begin_second_factor(login: Login) -> SecondFactor | None:
+def start_second_factor_setup(login: Login) -> SecondFactor | None:
     """Create a fresh unconfirmed TOTP device for a login; None if one is confirmed. Writes no register entry."""
     with transaction.atomic():
         if SecondFactor.objects.filter(user=login, confirmed=True).exists():
@@ -28,7 +28,7 @@ def begin_second_factor(login: Login) -> SecondFactor | None:
         return phone
 
 
-def prove_second_factor(login: Login, *, code: str, now: datetime) -> SecondFactor:
+def verify_second_factor_code(login: Login, *, code: str, now: datetime) -> SecondFactor:
     """Verify a TOTP code; the first correct code also confirms the device. Writes no register entry.
 
     A code is good once. Two requests with one code: the second waits and is refused.
@@ -42,26 +42,26 @@ def prove_second_factor(login: Login, *, code: str, now: datetime) -> SecondFact
 
     """
     bucket = f"second:{login.uuid}"
-    if not limits.hit(bucket, limit=TRIES, window=WINDOW, now=now):
+    if not limits.consume_attempt(bucket, limit=TRIES, window=WINDOW, now=now):
         raise TooManyTries
     with transaction.atomic():
         # The lock makes a second request with the same code wait, and then find it used.
         rows = SecondFactor.objects.select_for_update().filter(user=login)
         phone: SecondFactor | None = rows.order_by("-confirmed", "pk").first()
-        proved = phone is not None and phone.verify_token(read_pin(code))
+        proved = phone is not None and phone.verify_token(normalize_pin(code))
         if phone is not None and proved and not phone.confirmed:
             phone.confirmed = True
             phone.save(update_fields=["confirmed"])
     if phone is None or not proved:
         raise WrongCode
-    limits.forget(bucket)
+    limits.reset_rate_limit(bucket)
     return phone
 
 
 def reset_second_factor(login: Login, *, by: Viewer, now: datetime) -> None:
     """Delete a login's TOTP device and end its sessions; a new one is set up at the next sign-in."""
-    need_steward(by, login)
-    with acting(login.home, by=by, now=now) as acts:
+    require_login_manager(by, login)
+    with write_access_entries(login.home, by=by, now=now) as acts:
         SecondFactor.objects.filter(user=login).delete()
         end_sessions(login)
         acts.add_entry("second.reset", login=str(login.uuid))

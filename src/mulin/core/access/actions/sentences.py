@@ -9,29 +9,29 @@ from django.shortcuts import get_object_or_404
 from django.utils.translation import gettext as _
 
 from mulin.core.access.models import Login
-from mulin.core.access.naming import uuids_of
+from mulin.core.access.naming import parse_ref_uuids
 from mulin.core.gate import Viewer
-from mulin.core.refusals import need
+from mulin.core.refusals import require
 
 MOST, LONGEST = 30, 300
 
 
-def _change(by: Viewer, change: Callable[[list[str]], Iterable[str]]) -> None:
+def _update_saved_phrases(by: Viewer, change: Callable[[list[str]], Iterable[str]]) -> None:
     with transaction.atomic():
-        login = get_object_or_404(Login.objects.select_for_update(), uuid__in=uuids_of([by.ref], "login:"))
+        login = get_object_or_404(Login.objects.select_for_update(), uuid__in=parse_ref_uuids([by.ref], "login:"))
         kept = list(dict.fromkeys(change(login.sentences.splitlines())))
-        need(len(kept) <= MOST, _("常用的话最多存 %(most)s 句，这句没有存。请先去掉不用的。") % {"most": MOST})
+        require(len(kept) <= MOST, _("常用的话最多存 %(most)s 句，这句没有存。请先去掉不用的。") % {"most": MOST})
         login.sentences = "\n".join(kept)
         login.save(update_fields=["sentences"])
 
 
-def keep_sentence(*, text: str, by: Viewer) -> None:
+def add_saved_phrase(*, text: str, by: Viewer) -> None:
     """Add a stock phrase to the worker's list, as one line and without duplicates."""
     line = " ".join(text.split())
-    need(0 < len(line) <= LONGEST, _("常用的话一句最多 %(most)s 个字，这句没有存。") % {"most": LONGEST})
-    _change(by, lambda kept: [*kept, line])
+    require(0 < len(line) <= LONGEST, _("常用的话一句最多 %(most)s 个字，这句没有存。") % {"most": LONGEST})
+    _update_saved_phrases(by, lambda kept: [*kept, line])
 
 
-def drop_sentence(*, text: str, by: Viewer) -> None:
+def delete_saved_phrase(*, text: str, by: Viewer) -> None:
     """Remove a stock phrase from the worker's list."""
-    _change(by, lambda kept: [line for line in kept if line != text])
+    _update_saved_phrases(by, lambda kept: [line for line in kept if line != text])

@@ -10,18 +10,18 @@ from django.db.models import Exists, F, OuterRef, Q, QuerySet
 from django.db.models.functions import Coalesce
 
 from mulin.core.access import tokens
-from mulin.core.access.actions.acts import acting, need_steward
-from mulin.core.access.actions.passwords import FIRST_FOR
+from mulin.core.access.actions.acts import require_login_manager, write_access_entries
+from mulin.core.access.actions.passwords import INITIAL_PASSWORD_LIFETIME
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.refusals import ShownOnce
 from mulin.core.gate import Viewer
-from mulin.core.records.idempotency import claim
+from mulin.core.records.idempotency import claim_form_token
 
-AT_ONCE = 200
+BATCH_SIZE = 200
 NO_PASSWORD = Q(password__startswith=UNUSABLE_PASSWORD_PREFIX)
 
 
-class _Light(Argon2PasswordHasher):
+class _FastPasswordHasher(Argon2PasswordHasher):
     """A low-cost Argon2 hasher for random initial passwords.
 
     Eighty random bits cannot be guessed however fast the hash is, and at full cost a whole list would outlast
@@ -31,7 +31,7 @@ class _Light(Argon2PasswordHasher):
     time_cost, memory_cost, parallelism = 1, 4096, 1
 
 
-def waiting(by: Viewer) -> QuerySet[Login]:
+def list_logins_without_password(by: Viewer) -> QuerySet[Login]:
     """Return the logins the actor manages whose owners have not chosen a password yet, by place.
 
     A unit's shared login is left out: it signs in by a link.
@@ -46,24 +46,24 @@ def waiting(by: Viewer) -> QuerySet[Login]:
     return rows.select_related("place", "group").order_by("at", "kind", "pk")
 
 
-def give_first_passwords(
+def issue_initial_passwords(
     logins: Sequence[Login], *, by: Viewer, now: datetime, key: str = ""
 ) -> list[tuple[Login, str]]:
     """Issue each login a new initial password, shown once; a password chosen in the meantime is kept."""
     for login in logins:
-        need_steward(by, login)
-    firsts = [tokens.new_first_password() for _login in logins]
-    hashes = [make_password(first, hasher=_Light()) for first in firsts]
+        require_login_manager(by, login)
+    firsts = [tokens.generate_initial_password() for _login in logins]
+    hashes = [make_password(first, hasher=_FastPasswordHasher()) for first in firsts]
     given: list[tuple[Login, str]] = []
     if not logins:
         return given
-    with acting(logins[0].home, by=by, now=now) as acts:
-        if claim(key, now=now) is not None:
+    with write_access_entries(logins[0].home, by=by, now=now) as acts:
+        if claim_form_token(key, now=now) is not None:
             raise ShownOnce
         for login, first, hashed in zip(logins, firsts, hashes, strict=True):
             # Matching on the old hash skips a login whose owner chose a password since it was loaded.
             unchanged = Login.objects.filter(pk=login.pk, password=login.password)
-            login.first_until = now + FIRST_FOR
+            login.first_until = now + INITIAL_PASSWORD_LIFETIME
             if unchanged.update(password=hashed, first_until=login.first_until, epoch=F("epoch") + 1):
                 acts.add_entry("password.first", login=str(login.uuid))
                 given.append((login, first))

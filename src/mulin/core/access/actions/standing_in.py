@@ -7,29 +7,31 @@ from datetime import date, datetime, timedelta
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.core.access.actions.acts import acting
-from mulin.core.access.actions.roles import grant_refs
+from mulin.core.access.actions.acts import write_access_entries
+from mulin.core.access.actions.roles import build_grant_payload
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.refusals import BadGrant
 from mulin.core.gate import Viewer
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 MANAGE = "access.manage"  # who opens logins is replaced by another who was given that role for good
 LONGEST = timedelta(days=60)
 
 
-def may_be_handed_over(grant: RoleGrant) -> bool:
+def can_lend_role(grant: RoleGrant) -> bool:
     """Return whether a role can be lent to a stand-in: it is not itself lent and does not manage access."""
     return grant.stands_for_id is None and grant.role in ROLES and MANAGE not in ROLES[grant.role].verbs
 
 
-def _need_own(grant: RoleGrant, by: Viewer) -> None:
+def _require_holder_or_admin(grant: RoleGrant, by: Viewer) -> None:
     if by.ref != f"login:{grant.login.uuid}" and not by.can(MANAGE, grant.place.path):
         raise Http404
 
 
-def stand_in(*, grant: RoleGrant, login: Login, starts_on: date, ends_on: date, by: Viewer, now: datetime) -> RoleGrant:
+def appoint_stand_in(
+    *, grant: RoleGrant, login: Login, starts_on: date, ends_on: date, by: Viewer, now: datetime
+) -> RoleGrant:
     """Lend a role to a colleague between two dates, both inclusive.
 
     Raises
@@ -37,15 +39,15 @@ def stand_in(*, grant: RoleGrant, login: Login, starts_on: date, ends_on: date, 
     BadGrant
         Days that cannot be, a role that is not handed over, or somebody who has it anyway.
     """
-    _need_own(grant, by)
-    today = local_day(now)
+    _require_holder_or_admin(grant, by)
+    today = to_local_date(now)
     if not today <= starts_on <= ends_on <= starts_on + LONGEST:
         raise BadGrant(_("请写从哪天到哪天：从今天起，最多六十天。"))
     if grant.ends_on is not None and ends_on > grant.ends_on:
         raise BadGrant(_("您自己的职权到 %(day)s 为止。") % {"day": grant.ends_on.isoformat()})
-    if not may_be_handed_over(grant) or login.kind != Login.Kind.STAFF or not login.is_active or login == grant.login:
+    if not can_lend_role(grant) or login.kind != Login.Kind.STAFF or not login.is_active or login == grant.login:
         raise BadGrant(_("这项职权不能请这一位代。"))
-    with acting(grant.place.path, by=by, now=now) as acts:
+    with write_access_entries(grant.place.path, by=by, now=now) as acts:
         if not RoleGrant.objects.current(today).filter(pk=grant.pk).exists():
             raise BadGrant(_("这项职权已经收回了。"))
         theirs = RoleGrant.objects.filter(login=login, role=grant.role, place=grant.place, ended_at=None)
@@ -54,15 +56,15 @@ def stand_in(*, grant: RoleGrant, login: Login, starts_on: date, ends_on: date, 
         row = RoleGrant.objects.create(
             login=login, role=grant.role, place=grant.place, starts_on=starts_on, ends_on=ends_on, stands_for=grant
         )
-        acts.add_entry("role.granted", **grant_refs(row))
+        acts.add_entry("role.granted", **build_grant_payload(row))
     return row
 
 
-def back_again(*, grant: RoleGrant, by: Viewer, now: datetime) -> None:
+def end_stand_in(*, grant: RoleGrant, by: Viewer, now: datetime) -> None:
     """End a stand-in's borrowed role early, from the next request on."""
     if grant.stands_for is None:
         raise Http404
-    _need_own(grant.stands_for, by)
-    with acting(grant.place.path, by=by, now=now) as acts:
+    _require_holder_or_admin(grant.stands_for, by)
+    with write_access_entries(grant.place.path, by=by, now=now) as acts:
         if RoleGrant.objects.filter(pk=grant.pk, ended_at=None).update(ended_at=now):
             acts.add_entry("role.ended", grant=str(grant.uuid))

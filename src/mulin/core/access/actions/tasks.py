@@ -9,17 +9,17 @@ from django.http import Http404
 from django.shortcuts import get_object_or_404
 from django.utils.translation import gettext as _
 
-from mulin.core.access.hands import mark
+from mulin.core.access.hands import compute_task_hash
 from mulin.core.access.models import Login, TakenTask
-from mulin.core.access.naming import uuids_of
-from mulin.core.access.viewers import viewer_of
+from mulin.core.access.naming import parse_ref_uuids
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import Viewer
 from mulin.core.records import owed
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 
-def take_tasks(*, tokens: Collection[str], taking: bool, by: Viewer, now: datetime) -> int:
+def claim_or_release_tasks(*, tokens: Collection[str], taking: bool, by: Viewer, now: datetime) -> int:
     """Claim open tasks, also from a colleague, or release one's own; return how many were still open.
 
     A token is a task type's name and a key, separated by a space.
@@ -27,11 +27,11 @@ def take_tasks(*, tokens: Collection[str], taking: bool, by: Viewer, now: dateti
     wanted = {tuple(token.partition(" ")[::2]) for token in tokens}
     if not by.grants or not all(kind for kind, _key in wanted):
         raise Http404
-    login = get_object_or_404(Login, uuid__in=uuids_of([by.ref], "login:"))
+    login = get_object_or_404(Login, uuid__in=parse_ref_uuids([by.ref], "login:"))
     marks = {
-        mark(task)
+        compute_task_hash(task)
         for kind in {kind for kind, _key in wanted}
-        for task in owed.waiting(by, now=now, only=kind)
+        for task in owed.list_open_tasks(by, now=now, only=kind)
         if (kind, task.key) in wanted and task.kind.whose == "anyone"
     }
     if not marks:
@@ -46,10 +46,10 @@ def take_tasks(*, tokens: Collection[str], taking: bool, by: Viewer, now: dateti
     return len(marks)
 
 
-def release_tasks(*, keys: Sequence[str], barred: Callable[[Viewer], bool], now: datetime) -> None:
+def release_tasks_of_barred_staff(*, keys: Sequence[str], barred: Callable[[Viewer], bool], now: datetime) -> None:
     """Release the tasks with these keys whose claimant is now `barred`, so that no colleague waits for them."""
-    today = local_day(now)
-    marks = [mark(owed.Task(kind, "", key, today)) for kind in owed.kinds() for key in keys]
+    today = to_local_date(now)
+    marks = [compute_task_hash(owed.Task(kind, "", key, today)) for kind in owed.list_task_types() for key in keys]
     for taken in TakenTask.objects.filter(mark__in=marks).select_related("login"):
-        if barred(viewer_of(taken.login, today=today, powers=False)):
+        if barred(build_login_viewer(taken.login, today=today, powers=False)):
             taken.delete()

@@ -16,81 +16,88 @@ from django.views.decorators.cache import never_cache
 
 from mulin.core import gate
 from mulin.core.access import actions
-from mulin.core.access.forms import GrantForm, OnceForm, ResidentForm
+from mulin.core.access.forms import IdempotentForm, ResidentLinkForm, RoleGrantForm
 from mulin.core.access.models import Card, Login, RoleGrant, SecondFactor
-from mulin.core.access.person_lookup import named
-from mulin.core.access.table import role_name
-from mulin.core.access.views.steward import link_accounts, list_managed_places, print_first_password
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
-from mulin.core.workbench import Action, Record, Subject, TimelineItem, serve_action, serve_record
+from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.access.table import get_role_name
+from mulin.core.access.views.steward import build_account_list_link, list_managed_places, render_initial_password_slip
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
+from mulin.core.workbench import Action, ActionSubject, Record, TimelineItem, serve_action, serve_record
 
 GRANTS_SHOWN = 50
 
 
 def _get_login(request: Request, uuid: UUID) -> Login:
-    row = gate.get(Login.objects.select_related("place", "group", "person__place"), request.viewer, "read", uuid=uuid)
-    gate.need(request.viewer, "change", row)
+    row = gate.get_visible_or_404(
+        Login.objects.select_related("place", "group", "person__place"), request.viewer, "read", uuid=uuid
+    )
+    gate.require_permission(request.viewer, "change", row)
     return row
 
 
-def _name_grant(grant: RoleGrant) -> str:
-    return _("%(role)s（%(place)s）") % {"role": role_name(grant.role), "place": grant.place.title}
+def _describe_grant(grant: RoleGrant) -> str:
+    return _("%(role)s（%(place)s）") % {"role": get_role_name(grant.role), "place": grant.place.title}
 
 
-def _list_history(row: Login, grants: list[RoleGrant]) -> Iterator[TimelineItem]:
-    yield TimelineItem(local_day(row.created_at), _("开通账号"), icon="user-round")
+def _list_account_history(row: Login, grants: list[RoleGrant]) -> Iterator[TimelineItem]:
+    yield TimelineItem(to_local_date(row.created_at), _("开通账号"), icon="user-round")
     for grant in reversed(grants):
-        yield TimelineItem(grant.starts_on, pgettext("history", "授予角色"), text=_name_grant(grant), icon="key-round")
+        yield TimelineItem(
+            grant.starts_on, pgettext("history", "授予角色"), text=_describe_grant(grant), icon="key-round"
+        )
         if grant.ended_at:
             yield TimelineItem(
-                local_day(grant.ended_at), pgettext("history", "收回角色"), text=_name_grant(grant), icon="undo-2"
+                to_local_date(grant.ended_at),
+                pgettext("history", "收回角色"),
+                text=_describe_grant(grant),
+                icon="undo-2",
             )
 
 
-def _has_phone(row: Login) -> bool:
+def _has_second_factor(row: Login) -> bool:
     return bool(SecondFactor.objects.filter(user=row, confirmed=True).exists())
 
 
-def _build_context(row: Login) -> dict[str, Any]:
+def _build_account_context(row: Login) -> dict[str, Any]:
     grants = list(RoleGrant.objects.filter(login=row).select_related("place").order_by("-pk")[:GRANTS_SHOWN])
     return {
         "login": row,
-        "roles": [(grant, role_name(grant.role)) for grant in grants if grant.ended_at is None],
-        "history": sorted(_list_history(row, grants), key=lambda item: str(item.at))[::-1],
-        "has_phone": _has_phone(row),
+        "roles": [(grant, get_role_name(grant.role)) for grant in grants if grant.ended_at is None],
+        "history": sorted(_list_account_history(row, grants), key=lambda item: str(item.at))[::-1],
+        "has_phone": _has_second_factor(row),
         "has_card": row.person is not None and Card.objects.filter(person=row.person, revoked_at=None).exists(),
     }
 
 
-def _build_record(row: Login, default_post: str = "") -> Record:
+def _build_account_record(row: Login, default_post: str = "") -> Record:
     return Record(
         title=row.display_name,
         url=reverse("access:login", args=[row.uuid]),
-        parent=link_accounts(),
+        parent=build_account_list_link(),
         template="access/login.html",
         facts="access/login_facts.html",
-        context=partial(_build_context, row),
+        context=partial(_build_account_context, row),
         default_post=default_post,
     )
 
 
-def _build_actions(request: Request, row: Login) -> dict[str, Action]:
+def _build_account_actions(request: Request, row: Login) -> dict[str, Action]:
     by, now = request.viewer, timezone.now()
     staff = row.kind == Login.Kind.STAFF
 
     def call(action: Callable[..., object]) -> Callable[[Any], object]:
         return lambda form: action(row, by=by, now=now, **form.cleaned_data)
 
-    def link_resident(form: ResidentForm) -> None:
-        person = named(form, "resident", by) if form.cleaned_data["resident"] else None
-        actions.link_resident(row, person=person, by=by, now=now)
+    def link_resident(form: ResidentLinkForm) -> None:
+        person = resolve_person_field(form, "resident", by) if form.cleaned_data["resident"] else None
+        actions.link_login_to_resident(row, person=person, by=by, now=now)
 
     return {
         "grant": Action(
             _("授予角色"),
             call(actions.grant_role),
-            partial(GrantForm, places=list_managed_places(by)),
+            partial(RoleGrantForm, places=list_managed_places(by)),
             offered=staff,
             note=_("立即生效，并记入公开台账。"),
             success=_("角色已授予，立即生效。"),
@@ -99,15 +106,15 @@ def _build_actions(request: Request, row: Login) -> dict[str, Action]:
         "resident": Action(
             _("关联居民档案"),
             link_resident,
-            partial(ResidentForm, initial={"resident": row.owner and row.owner.name}),
+            partial(ResidentLinkForm, initial={"resident": row.owner and row.owner.name}),
             offered=staff,
             note=_("本人也住在本街道的，请关联。此后和本人有关的走访、时长和评价，都要由同事核实。"),
             button=_("保存"),
         ),
         "password": Action(
             _("重置密码"),
-            lambda form: print_first_password(request, row, str(call(actions.give_first_password)(form))),
-            OnceForm,
+            lambda form: render_initial_password_slip(request, row, str(call(actions.issue_initial_password)(form))),
+            IdempotentForm,
             offered=row.kind != Login.Kind.RESIDENT,
             note=_("现在的密码立即失效，不能撤回。本人凭新打印的初始密码登录。"),
             button=_("打印一个初始密码"),
@@ -116,7 +123,7 @@ def _build_actions(request: Request, row: Login) -> dict[str, Action]:
         "reset": Action(
             _("重置手机验证"),
             call(actions.reset_second_factor),
-            offered=_has_phone(row),
+            offered=_has_second_factor(row),
             note=_("本人立即退出，下次登录时重新设置，不能撤回。请先核实是不是本人要换。"),
             success=_("手机验证已重置，下次登录时重新设置。"),
         ),
@@ -137,40 +144,42 @@ def _build_actions(request: Request, row: Login) -> dict[str, Action]:
     }
 
 
-@page(verb="access.manage", post=True)
+@declare_page_access(verb="access.manage", post=True)
 @never_cache
 def show_account(request: Request, login: UUID) -> HttpResponse:
     """Show one account, or serve one of its actions."""
     row = _get_login(request, login)
-    record = _build_record(row, default_post="resident" if "resident" in request.POST else "grant")
-    return serve_record(request, record, _build_actions(request, row), next_step="grant" if row.is_active else "enable")
+    record = _build_account_record(row, default_post="resident" if "resident" in request.POST else "grant")
+    return serve_record(
+        request, record, _build_account_actions(request, row), next_step="grant" if row.is_active else "enable"
+    )
 
 
-@page(verb="access.manage", get=False, post=True)
+@declare_page_access(verb="access.manage", get=False, post=True)
 @never_cache
 def post_account_action(request: Request, login: UUID, what: str) -> HttpResponse:
     """Process an account action posted to the URL it had in earlier releases."""
     row = _get_login(request, login)
-    if what == "password" and not OnceForm(request.POST).is_valid():
+    if what == "password" and not IdempotentForm(request.POST).is_valid():
         raise Http404
-    return serve_action(request, _build_record(row), _build_actions(request, row)[what], what)
+    return serve_action(request, _build_account_record(row), _build_account_actions(request, row)[what], what)
 
 
-@page(verb="access.manage", post=True)
-def end_role(request: Request, grant: UUID) -> HttpResponse:
+@declare_page_access(verb="access.manage", post=True)
+def revoke_role_grant(request: Request, grant: UUID) -> HttpResponse:
     """Confirm and revoke a role grant."""
     by = request.viewer
-    row = gate.get(RoleGrant.objects.select_related("place", "login"), by, "read", uuid=grant)
-    accounts = link_accounts()
+    row = gate.get_visible_or_404(RoleGrant.objects.select_related("place", "login"), by, "read", uuid=grant)
+    accounts = build_account_list_link()
     subject = (
-        _build_record(row.login)
-        if gate.may(by, "change", row.login)
-        else Subject(title=accounts.label, url=accounts.href)
+        _build_account_record(row.login)
+        if gate.has_permission(by, "change", row.login)
+        else ActionSubject(title=accounts.label, url=accounts.href)
     )
     action = Action(
         _("收回角色"),
-        lambda _form: actions.end_role(row, by=by, now=timezone.now()),
-        note=_("收回“%(role)s”，立即生效。") % {"role": _name_grant(row)},
+        lambda _form: actions.revoke_role(row, by=by, now=timezone.now()),
+        note=_("收回“%(role)s”，立即生效。") % {"role": _describe_grant(row)},
         success=_("角色已收回，立即生效。"),
     )
     return serve_action(request, subject, action)

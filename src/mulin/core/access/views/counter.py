@@ -16,74 +16,76 @@ from django.views.decorators.debug import sensitive_post_parameters
 
 from mulin.core import gate
 from mulin.core.access import actions, paper, qr, tokens
-from mulin.core.access.forms import IssueCardForm, OnceForm
+from mulin.core.access.forms import IdempotentForm, IssueCardForm
 from mulin.core.access.models import Card
 from mulin.core.exports import NOBODY, Disclosure, render_printout
 from mulin.core.groups.models import Group
-from mulin.core.pages import Request, page
-from mulin.core.people.record_desk import build_subject, get_person
-from mulin.core.places.queries import community_of
-from mulin.core.workbench import Action, Link, Subject, serve_action
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404
+from mulin.core.places.queries import find_community_of_path
+from mulin.core.workbench import Action, ActionSubject, Link, serve_action
 
 
-def card_address(request: Request, token: str) -> str:
+def build_card_url(request: Request, token: str) -> str:
     """Return the sign-in URL encoded in a card's QR code."""
     return request.build_absolute_uri(reverse("access:card")) + "?" + urlencode({"t": token})
 
 
-@page(verb="card.issue", post=True)
+@declare_page_access(verb="card.issue", post=True)
 @sensitive_post_parameters("pin")
 @never_cache
-def cards(request: Request, person: UUID) -> HttpResponse:
+def issue_and_print_card(request: Request, person: UUID) -> HttpResponse:
     """Issue a resident a neighbour card, and respond with the card to print."""
-    holder = get_person(request.viewer, person, "card.issue")
+    holder = get_person_or_404(request.viewer, person, "card.issue")
 
     def run(form: IssueCardForm) -> HttpResponse:
-        issued = actions.issue_card(holder, by=request.viewer, now=timezone.now(), **form.cleaned_data)
+        issued = actions.issue_neighbour_card(holder, by=request.viewer, now=timezone.now(), **form.cleaned_data)
         context = {
             "issued": issued,
             "person": holder,
-            "home": community_of(holder.place_path),
-            "number": tokens.grouped(issued.card.number),
+            "home": find_community_of_path(holder.place_path),
+            "number": tokens.format_code_in_groups(issued.card.number),
             "pin": f"{issued.pin[:3]} {issued.pin[3:]}",
-            "qr": qr.svg(card_address(request, issued.token), _("邻里卡的二维码")),
+            "qr": qr.render_qr_svg(build_card_url(request, issued.token), _("邻里卡的二维码")),
         }
         discloses = Disclosure([holder.uuid], "name", gettext_noop("打印邻里卡"))
         return render_printout(request, "access/card_paper.html", context, discloses=discloses)
 
     note = _("新卡一发，旧卡马上停用。卡和密码当场打印，密码只显示这一次。")
     action = Action(_("发放或补办邻里卡"), run, IssueCardForm, note=note, button=_("发卡"), success="")
-    return serve_action(request, build_subject(holder), action)
+    return serve_action(request, build_person_page_subject(holder), action)
 
 
-@page(verb="card.issue", get=False, post=True)
+@declare_page_access(verb="card.issue", get=False, post=True)
 @sensitive_post_parameters("pin", "token")
-def card_pdf(request: Request, card: UUID, what: str) -> HttpResponse:
+def download_card_pdf(request: Request, card: UUID, what: str) -> HttpResponse:
     """Download a new card or its PIN letter as PDF; only the page that issued it can post the secrets."""
     viewer = request.viewer
-    row = gate.get(Card.objects.select_related("person__place"), viewer, "print", uuid=card)
-    token, pin = request.POST.get("token", ""), tokens.read_pin(request.POST.get("pin", ""))
+    row = gate.get_visible_or_404(Card.objects.select_related("person__place"), viewer, "print", uuid=card)
+    token, pin = request.POST.get("token", ""), tokens.normalize_pin(request.POST.get("pin", ""))
     # The secrets are not stored, so the page posts them back; the token proves it is that page.
-    if row.token_mac not in tokens.macs("card", token) or not tokens.is_pin(pin):
+    if row.token_mac not in tokens.compute_macs_for_all_keys("card", token) or not tokens.is_well_formed_pin(pin):
         raise Http404
     discloses = Disclosure([row.person.uuid], "address", gettext_noop("打印邻里卡"))
     if what == "card":
-        return paper.pdf(
+        return paper.render_pdf_or_explain(
             "card",
             "card",
-            paper.card_piece(row, card_address(request, token)),
+            paper.build_card_document(row, build_card_url(request, token)),
             row.person.place_path,
             discloses=discloses,
         )
-    return paper.pdf("letter", "letter", paper.letter_piece(row, pin), row.person.place_path, discloses=discloses)
+    return paper.render_pdf_or_explain(
+        "letter", "letter", paper.build_pin_letter(row, pin), row.person.place_path, discloses=discloses
+    )
 
 
-@page(verb="card.issue", post=True)
-def card_act(request: Request, card: UUID, what: str) -> HttpResponse:
+@declare_page_access(verb="card.issue", post=True)
+def revoke_or_unlock_card(request: Request, card: UUID, what: str) -> HttpResponse:
     """Revoke a neighbour card, or unlock it for five more PIN attempts."""
     viewer, now = request.viewer, timezone.now()
-    row = gate.get(Card.objects.select_related("person__place"), viewer, "read", uuid=card)
-    gate.need(viewer, "card.issue", row.person)
+    row = gate.get_visible_or_404(Card.objects.select_related("person__place"), viewer, "read", uuid=card)
+    gate.require_permission(viewer, "card.issue", row.person)
     if what == "revoke":
         action = Action(
             _("停用邻里卡"),
@@ -98,26 +100,33 @@ def card_act(request: Request, card: UUID, what: str) -> HttpResponse:
             note=_("请先核实是本人。密码不变；忘了密码，请补办新卡。"),
             success=_("卡解开了，可以再试五次。"),
         )
-    return serve_action(request, replace(build_subject(row.person), number=tokens.grouped(row.number)), action)
+    return serve_action(
+        request, replace(build_person_page_subject(row.person), number=tokens.format_code_in_groups(row.number)), action
+    )
 
 
-@page(verb="card.issue", post=True)
+@declare_page_access(verb="card.issue", post=True)
 @never_cache
-def unit_link(request: Request, group: UUID) -> HttpResponse:
+def issue_unit_sign_in_link(request: Request, group: UUID) -> HttpResponse:
     """Create a one-time sign-in link for a unit, and respond with a page to print."""
     viewer = request.viewer
-    unit = gate.get(Group.objects.all(), viewer, "read", uuid=group)
+    unit = gate.get_visible_or_404(Group.objects.all(), viewer, "read", uuid=group)
     if not viewer.can("card.issue", unit.place_path):
         raise Http404
 
-    def run(form: OnceForm) -> HttpResponse:
-        made = actions.make_unit_link(unit, by=viewer, now=timezone.now(), key=form.cleaned_data["key"])
+    def run(form: IdempotentForm) -> HttpResponse:
+        made = actions.create_unit_link(unit, by=viewer, now=timezone.now(), key=form.cleaned_data["key"])
         address = request.build_absolute_uri(reverse("access:link")) + "?" + urlencode({"t": made.token})
-        context = {"unit": unit, "made": made, "address": address, "qr": qr.svg(address, _("登录链接的二维码"))}
+        context = {
+            "unit": unit,
+            "made": made,
+            "address": address,
+            "qr": qr.render_qr_svg(address, _("登录链接的二维码")),
+        }
         return render_printout(request, "access/link_paper.html", context, discloses=NOBODY)
 
     note = _("链接三天内有效，只能用一次，谁按下按钮谁就代表这个单位。请当面给，或者发到您认识的人手里。")
-    subject = Subject(
+    subject = ActionSubject(
         title=unit.title, url=reverse("group", args=[group]), parent=Link(_("单位与组织"), reverse("groups"))
     )
-    return serve_action(request, subject, Action(_("生成登录链接"), run, OnceForm, note=note, success=""))
+    return serve_action(request, subject, Action(_("生成登录链接"), run, IdempotentForm, note=note, success=""))

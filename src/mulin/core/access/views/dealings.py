@@ -8,11 +8,11 @@ from django.http import HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
 
-from mulin.core.pages import Request, page
-from mulin.core.people.record_desk import get_person
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.people.record_desk import get_person_or_404
 
 
-@page(verb="people.read")
-def hers(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb="people.read")
+def redirect_to_person_timeline(request: Request, uuid: UUID) -> HttpResponse:
     """Redirect to the timeline on a resident's record, keeping the query string."""
-    return redirect(reverse("people:person", args=[get_person(request.viewer, uuid).uuid], query=request.GET))
+    return redirect(reverse("people:person", args=[get_person_or_404(request.viewer, uuid).uuid], query=request.GET))

@@ -14,15 +14,25 @@ from django.views.decorators.cache import never_cache
 
 from mulin.core import gate
 from mulin.core.access import actions
-from mulin.core.access.forms import KeyForm
+from mulin.core.access.forms import ApiKeyForm
 from mulin.core.access.models import ApiKey
-from mulin.core.access.views.steward import link_accounts
+from mulin.core.access.views.steward import build_account_list_link
 from mulin.core.exports import NOBODY, render_printout
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
-from mulin.core.places.queries import street
-from mulin.core.records.days import local_day
-from mulin.core.workbench import Action, Cell, Column, Export, Listing, SearchFilter, Subject, serve_action, serve_list
+from mulin.core.places.queries import find_subdistrict
+from mulin.core.records.days import to_local_date
+from mulin.core.workbench import (
+    Action,
+    ActionSubject,
+    Cell,
+    Column,
+    Export,
+    Listing,
+    SearchFilter,
+    serve_action,
+    serve_list,
+)
 
 TITLE = gettext_lazy("接口密钥")
 
@@ -31,7 +41,7 @@ def _build_revoke_button(key: ApiKey) -> Cell:
     return Cell() if key.revoked_at else Cell(_("作废"), reverse("access:revoke_key", args=[key.uuid]), style="button")
 
 
-def _describe_use(key: ApiKey) -> Cell:
+def _describe_key_usage(key: ApiKey) -> Cell:
     if key.used_at is None:
         return Cell(_("还没有读取过"), style="soft") if key.scope == ApiKey.Scope.DISTRICT else Cell()
     return Cell(key.used_at, note=_("来自 %(address)s，累计 %(n)s 次") % {"address": key.used_from, "n": key.uses})
@@ -40,48 +50,48 @@ def _describe_use(key: ApiKey) -> Cell:
 COLUMNS = (
     Column(gettext_lazy("程序"), "name"),
     Column(gettext_lazy("权限"), lambda key: Cell(key.staff_scope, value=key.get_scope_display())),
-    Column(gettext_lazy("签发日期"), lambda key: local_day(key.made_at), sort="made_at"),
+    Column(gettext_lazy("签发日期"), lambda key: to_local_date(key.made_at), sort="made_at"),
     Column(gettext_lazy("状态"), lambda key: Cell(_("已作废"), style="soft") if key.revoked_at else _("在用")),
-    Column(gettext_lazy("作废日期"), lambda key: key.revoked_at and local_day(key.revoked_at)),
-    Column(gettext_lazy("区里最近读取"), _describe_use),
+    Column(gettext_lazy("作废日期"), lambda key: key.revoked_at and to_local_date(key.revoked_at)),
+    Column(gettext_lazy("区里最近读取"), _describe_key_usage),
     Column(gettext_lazy("操作"), _build_revoke_button, exported=False),
 )
 
 
-def _street() -> Place:
-    found = street()
+def _get_street_or_404() -> Place:
+    found = find_subdistrict()
     if found is None:
         raise Http404
     return found
 
 
-@page(verb="access.manage", post=True)
+@declare_page_access(verb="access.manage", post=True)
 @never_cache
-def key_list(request: Request) -> HttpResponse:
+def list_api_keys(request: Request) -> HttpResponse:
     """List the API keys, with a form to create one."""
     viewer = request.viewer
-    whole = _street()
+    whole = _get_street_or_404()
     if not viewer.can("access.manage", whole.path):
         raise Http404  # a key opens the whole street, so only who manages all of it
 
-    def make_key(form: KeyForm) -> HttpResponse:
-        made = actions.make_key(whole, by=viewer, now=timezone.now(), **form.cleaned_data)
+    def make_key(form: ApiKeyForm) -> HttpResponse:
+        made = actions.create_api_key(whole, by=viewer, now=timezone.now(), **form.cleaned_data)
         return render_printout(request, "access/key_paper.html", {"made": made}, discloses=NOBODY)
 
     note = _(
         "密钥只显示这一次，请当面或用安全的办法交给对方。给区里的密钥能读到全街道的件数（含不公开的事项）、"
         "每日校验码和备份情况，读不到任何人的姓名和诉求内容。"
     )
-    rows = gate.visible(ApiKey.objects.all(), viewer, "list")
+    rows = gate.filter_visible(ApiKey.objects.all(), viewer, "list")
     listing = Listing(
         title=TITLE,
         subtitle=_("外部系统凭密钥代居民提交诉求（Open311），区里凭密钥读取统计数字。读取公开信息不用密钥。"),
-        parent=link_accounts(),
+        parent=build_account_list_link(),
         rows=rows.order_by(F("revoked_at").desc(nulls_first=True), "-pk"),
         filters=[SearchFilter(_("程序"), ["name"], storable=True)],
         columns=COLUMNS,
         export=Export(NOBODY),
-        actions={"new": Action(_("签发密钥"), make_key, KeyForm, note=note, success="", icon="key-round")},
+        actions={"new": Action(_("签发密钥"), make_key, ApiKeyForm, note=note, success="", icon="key-round")},
         primary="new",
         default_post="new",
         empty=_("还没有发过密钥"),
@@ -89,15 +99,15 @@ def key_list(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@page(verb="access.manage", post=True)
-def revoke(request: Request, key: UUID) -> HttpResponse:
+@declare_page_access(verb="access.manage", post=True)
+def confirm_api_key_revocation(request: Request, key: UUID) -> HttpResponse:
     """Confirm and revoke an API key."""
     viewer = request.viewer
-    row = gate.get(ApiKey.objects.all(), viewer, "read", uuid=key)
+    row = gate.get_visible_or_404(ApiKey.objects.all(), viewer, "read", uuid=key)
     action = Action(
         _("作废密钥"),
-        lambda _form: actions.revoke_key(row, _street(), by=viewer, now=timezone.now()),
+        lambda _form: actions.revoke_api_key(row, _get_street_or_404(), by=viewer, now=timezone.now()),
         note=_("用它的程序立即不能再提交诉求或读取数字，要另发一把新的。这一步不能撤回。"),
         success=_("密钥已作废，立即生效。"),
     )
-    return serve_action(request, Subject(title=TITLE, url=reverse("access:keys"), number=row.name), action)
+    return serve_action(request, ActionSubject(title=TITLE, url=reverse("access:keys"), number=row.name), action)

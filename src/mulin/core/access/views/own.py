@@ -20,58 +20,58 @@ from mulin.core import gate
 from mulin.core.access import actions, looks_paper, queries
 from mulin.core.access.actions.standing_in import MANAGE
 from mulin.core.access.capabilities import ROLES
-from mulin.core.access.forms import AwayForm
+from mulin.core.access.forms import StandInForm
 from mulin.core.access.models import Login, RoleGrant
-from mulin.core.access.naming import fields, names_for_her
+from mulin.core.access.naming import get_access_log_field_labels, get_actor_names_for_subject
 from mulin.core.gate import Viewer
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.handovers import describe_handover, list_own_handovers
 from mulin.core.people.models import Person
-from mulin.core.people.queries import herself
-from mulin.core.people.sensitive import may_see_sensitive
-from mulin.core.records.days import local_day
+from mulin.core.people.queries import get_signed_in_resident
+from mulin.core.people.sensitive import may_see_sensitive_data
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, Cell, Column, Listing, serve_list
 
 PAGE = 20
-HANDED_OVER = [role.code for role in ROLES.values() if MANAGE not in role.verbs]
+LENDABLE_ROLES = [role.code for role in ROLES.values() if MANAGE not in role.verbs]
 
 
-@page(signed_in=True)
-def looks(request: Request) -> HttpResponse:
+@declare_page_access(signed_in=True)
+def show_my_access_log(request: Request) -> HttpResponse:
     """Show who read the signed-in user's personal data, when and why, and its handovers to other bodies."""
-    rows = Paginator(queries.looks_at(request.viewer), PAGE).get_page(request.GET.get("page"))
-    named = names_for_her(row.viewer for row in rows)
-    told = fields()
+    rows = Paginator(queries.list_own_access_log(request.viewer), PAGE).get_page(request.GET.get("page"))
+    named = get_actor_names_for_subject(row.viewer for row in rows)
+    told = get_access_log_field_labels()
     lines = [(row.at, named.get(row.viewer, ""), told.get(row.field, row.field), gettext(row.purpose)) for row in rows]
     hers = list(list_own_handovers(request.viewer)) if rows.number == 1 else []
-    givers = names_for_her(row.made_by for row in hers)
+    givers = get_actor_names_for_subject(row.made_by for row in hers)
     handovers = [(row.made_at, givers.get(row.made_by, ""), describe_handover(row)) for row in hers]
     return render(request, "access/looks.html", {"page": rows, "lines": lines, "handovers": handovers})
 
 
-@page(signed_in=True)
-def looks_sheet(request: Request) -> HttpResponse:
+@declare_page_access(signed_in=True)
+def download_my_access_log(request: Request) -> HttpResponse:
     """Download the signed-in resident's access log as a large-print PDF."""
     viewer = request.viewer
-    person = herself(viewer)
-    return looks_paper.sheet(person, now=timezone.now())
+    person = get_signed_in_resident(viewer)
+    return looks_paper.render_access_log_pdf(person, now=timezone.now())
 
 
-@page(verb="people.read")
-def looks_sheet_for(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb="people.read")
+def download_resident_access_log(request: Request, uuid: UUID) -> HttpResponse:
     """Download a resident's access log as a PDF, to print at the counter for a person without a phone."""
     viewer, now = request.viewer, timezone.now()
-    person = gate.get(Person.objects.all(), viewer, "read", uuid=uuid)
-    return looks_paper.sheet(person, now=now, complete=may_see_sensitive(request.viewer, person))
+    person = gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=uuid)
+    return looks_paper.render_access_log_pdf(person, now=now, complete=may_see_sensitive_data(request.viewer, person))
 
 
-def _own(viewer: Viewer) -> QuerySet[RoleGrant]:
+def _list_lendable_grants(viewer: Viewer) -> QuerySet[RoleGrant]:
     """Return the viewer's role grants that can be lent to a stand-in."""
-    rows = RoleGrant.objects.current(local_day(timezone.now())).filter(stands_for=None, role__in=HANDED_OVER)
+    rows = RoleGrant.objects.current(to_local_date(timezone.now())).filter(stands_for=None, role__in=LENDABLE_ROLES)
     return rows.filter(login__uuid=viewer.ref.removeprefix("login:")).select_related("place", "login").order_by("pk")
 
 
-def _colleagues(viewer: Viewer) -> QuerySet[Login]:
+def _list_colleagues(viewer: Viewer) -> QuerySet[Login]:
     """Return the staff of the viewer's sub-district, those of the same place first."""
     root = f"{viewer.grants[0].path.partition('/')[0]}/"
     working = RoleGrant.objects.filter(place__path__startswith=root, ended_at=None).values("login")
@@ -81,21 +81,21 @@ def _colleagues(viewer: Viewer) -> QuerySet[Login]:
     return rows.order_by("-here", "place__path", "display_name")
 
 
-@page(signed_in=True, post=True)
-def away(request: Request) -> HttpResponse:
+@declare_page_access(signed_in=True, post=True)
+def list_stand_ins(request: Request) -> HttpResponse:
     """List who stands in for the viewer and whom the viewer stands in for, with a form to add a stand-in."""
     viewer, now = request.viewer, timezone.now()
     if not viewer.grants:
         raise Http404
-    today, own = local_day(now), _own(viewer)
+    today, own = to_local_date(now), _list_lendable_grants(viewer)
     given = {"starts_on": today, "ends_on": today + timedelta(days=7)}
     standing = RoleGrant.objects.filter(ended_at=None, ends_on__gte=today).exclude(stands_for=None)
     me = viewer.ref.removeprefix("login:")
     standing = standing.filter(Q(stands_for__login__uuid=me) | Q(login__uuid=me))
     ask = Action(
         _("请同事代岗"),
-        lambda form: actions.stand_in(by=viewer, now=now, **form.cleaned_data),
-        partial(AwayForm, grants=own, colleagues=_colleagues(viewer), initial=given),
+        lambda form: actions.appoint_stand_in(by=viewer, now=now, **form.cleaned_data),
+        partial(StandInForm, grants=own, colleagues=_list_colleagues(viewer), initial=given),
         offered=own.exists(),
         note=_("那几天这位同事看得到、办得了您的事，过后什么也看不到。可以提前结束。"),
         success=_("已安排代岗。"),
@@ -110,7 +110,7 @@ def away(request: Request) -> HttpResponse:
             Column(_("角色"), lambda row: Cell(ROLES[row.role].name, note=row.place.title)),
             Column(_("开始日期"), "starts_on", sort="starts_on"),
             Column(_("结束日期"), "ends_on", sort="ends_on"),
-            Column(_("操作"), partial(_build_return_button, me=me)),
+            Column(_("操作"), partial(_build_end_stand_in_button, me=me)),
         ],
         export=None,
         actions={"ask": ask},
@@ -121,16 +121,16 @@ def away(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _build_return_button(row: RoleGrant, me: str) -> Cell:
+def _build_end_stand_in_button(row: RoleGrant, me: str) -> Cell:
     if row.stands_for is None or str(row.stands_for.login.uuid) != me:
         return Cell()
     return Cell(_("结束代岗"), post=reverse("access:back", args=[row.uuid]))
 
 
-@page(signed_in=True, get=False, post=True)
-def back(request: Request, grant: UUID) -> HttpResponse:
+@declare_page_access(signed_in=True, get=False, post=True)
+def end_stand_in_early(request: Request, grant: UUID) -> HttpResponse:
     """End a stand-in before the last day; the action checks the permission."""
     rows = RoleGrant.objects.select_related("place", "login", "stands_for__login", "stands_for__place")
-    actions.back_again(grant=get_object_or_404(rows, uuid=grant), by=request.viewer, now=timezone.now())
+    actions.end_stand_in(grant=get_object_or_404(rows, uuid=grant), by=request.viewer, now=timezone.now())
     messages.success(request, _("代岗已结束。"))
     return redirect("access:away")

@@ -17,67 +17,67 @@ from django.views.decorators.cache import never_cache
 from django.views.decorators.debug import sensitive_post_parameters
 
 from mulin.core.access import actions, limits, pending, queries, sessions, tokens
-from mulin.core.access.forms import CardForm
+from mulin.core.access.forms import CardSignInForm
 from mulin.core.access.refusals import TooManyTries
-from mulin.core.access.views.door import let_in
-from mulin.core.pages import Request, page
-from mulin.core.refusals import attempt
-from mulin.core.submit import status, submit
+from mulin.core.access.views.door import complete_sign_in
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.refusals import catch_refusal
+from mulin.core.submit import get_form_status_code, refusal_as_form_error
 
 CARD, LINK = "access.card", "access.link"
 TRIES, WINDOW = 30, timedelta(minutes=10)  # wrong ones, of one address: a service centre shares one
 
 
-def _clean(request: Request, slot: str, purpose: str, view: str) -> HttpResponse | None:
+def _move_token_to_session(request: Request, slot: str, purpose: str, view: str) -> HttpResponse | None:
     """Move a token from the URL into the session and redirect; an empty token clears it."""
     if "t" not in request.GET:
         return None
     token = request.GET["t"]
     request.session.pop(slot, None)
     if token:
-        request.session[slot] = tokens.macs(purpose, token)
-    onward = pending.safe(request, request.GET.get("next", ""))
+        request.session[slot] = tokens.compute_macs_for_all_keys(purpose, token)
+    onward = pending.clean_redirect_url(request, request.GET.get("next", ""))
     return redirect(reverse(view) + (f"?{urlencode({'next': onward})}" if onward else ""))
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 @sensitive_post_parameters("pin", "number")
 @never_cache
-def card(request: Request) -> HttpResponse:
+def sign_in_with_card(request: Request) -> HttpResponse:
     """Show and process the sign-in form for a scanned or typed neighbour card and its PIN."""
-    if (cleaned := _clean(request, CARD, "card", "access:card")) is not None:
+    if (cleaned := _move_token_to_session(request, CARD, "card", "access:card")) is not None:
         return cleaned
     macs = request.session.get(CARD)
-    form = CardForm(request.POST or None, read=bool(macs), initial={"next": request.GET.get("next", "")})
+    form = CardSignInForm(request.POST or None, read=bool(macs), initial={"next": request.GET.get("next", "")})
     if form.is_valid():
         data, now = form.cleaned_data, timezone.now()
-        with submit(form, "pin"):
-            here = f"card:{limits.address_of(request)}"
-            if not limits.hit(here, limit=TRIES, window=WINDOW, now=now):
+        with refusal_as_form_error(form, "pin"):
+            here = f"card:{limits.get_client_ip(request)}"
+            if not limits.consume_attempt(here, limit=TRIES, window=WINDOW, now=now):
                 raise TooManyTries
-            shown = queries.card_by_macs(macs) if macs else queries.card_by_number(data["number"])
+            shown = queries.find_card_by_macs(macs) if macs else queries.find_card_by_number(data["number"])
             login = actions.sign_in_by_card(shown, pin=data["pin"], now=now)
             # Only wrong attempts count: everybody at a service centre shares one IP address.
-            limits.give_back(here)
-            response = let_in(request, login, how=sessions.CARD, onward=data["next"])
+            limits.refund_attempt(here)
+            response = complete_sign_in(request, login, how=sessions.CARD, onward=data["next"])
             request.session[sessions.CARD_SHOWN] = shown and str(shown.uuid)
             return response
-    return render(request, "access/card.html", {"form": form, "read": bool(macs)}, status=status(request))
+    return render(request, "access/card.html", {"form": form, "read": bool(macs)}, status=get_form_status_code(request))
 
 
-@page(everybody=True, post=True)
+@declare_page_access(everybody=True, post=True)
 @never_cache
-def link(request: Request) -> HttpResponse:
+def sign_in_with_link(request: Request) -> HttpResponse:
     """Sign in with a one-time link; only the POST uses it up, so a link preview does no harm."""
-    if (cleaned := _clean(request, LINK, "link", "access:link")) is not None:
+    if (cleaned := _move_token_to_session(request, LINK, "link", "access:link")) is not None:
         return cleaned
     macs = request.session.get(LINK)
-    shown = queries.link_by_macs(macs) if macs else None
+    shown = queries.find_link_by_macs(macs) if macs else None
     now = timezone.now()
-    with attempt() as tried:
+    with catch_refusal() as tried:
         if request.method == "POST":
-            login = actions.use_unit_link(shown, now=now)
-            return let_in(request, login, how=sessions.LINK, onward="")
+            login = actions.redeem_unit_link(shown, now=now)
+            return complete_sign_in(request, login, how=sessions.LINK, onward="")
     fresh = shown is not None and shown.used_at is None and shown.expires_at > now
     context = {"link": shown if fresh else None, "refusal": tried.why}
-    return render(request, "access/link.html", context, status=status(request))
+    return render(request, "access/link.html", context, status=get_form_status_code(request))

@@ -11,9 +11,9 @@ from django.urls import is_valid_path
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.access.actions.saved_views import delete_view, list_saved_views, save_view
-from mulin.core.pages import Request, page
-from mulin.core.workbench import Action, Subject, serve_action
+from mulin.core.access.actions.saved_views import create_saved_view, delete_saved_view, list_saved_views
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.workbench import Action, ActionSubject, serve_action
 
 LIST_ADDRESS = re.compile(r"(?P<path>/[\w-][\w/-]{0,198})\?(?P<query>[\w%=&+.~-]{1,2000})", re.ASCII)
 
@@ -24,8 +24,8 @@ class SavedViewForm(forms.Form):
     name = forms.CharField(label=gettext_lazy("视图名称"), max_length=20, help_text=gettext_lazy("例如：物业周例会"))
 
 
-@page(signed_in=True, post=True)
-def manage_views(request: Request) -> HttpResponse:
+@declare_page_access(signed_in=True, post=True)
+def save_or_delete_list_view(request: Request) -> HttpResponse:
     """Save the list URL in `list` as a named view; with `delete`, delete the user's view of that URL."""
     found = LIST_ADDRESS.fullmatch(request.GET.get("list", ""))
     if found is None or not is_valid_path(found["path"]):
@@ -35,14 +35,14 @@ def manage_views(request: Request) -> HttpResponse:
     if "delete" in request.GET:
         if view is None:
             raise Http404
-        delete = partial(delete_view, uuid=view.uuid, path=path, by=by)
+        delete = partial(delete_saved_view, uuid=view.uuid, path=path, by=by)
         note = _("只删除这个视图，表里的记录不受影响。")
         action = Action(_("删除视图"), lambda _form: delete(), note=note, success=_("视图已删除。"))
-        return serve_action(request, Subject(title=view.name, url=view.url), action)
+        return serve_action(request, ActionSubject(title=view.name, url=view.url), action)
     action = Action(
         _("存为视图"),
-        lambda form: save_view(name=form.cleaned_data["name"], path=path, query=query, by=by),
+        lambda form: create_saved_view(name=form.cleaned_data["name"], path=path, query=query, by=by),
         SavedViewForm,
         note=_("视图只有您自己看得到。存的是筛选条件和排序；查找居民用的字不会存下。"),
     )
-    return serve_action(request, Subject(title=_("返回列表"), url=found[0]), action)
+    return serve_action(request, ActionSubject(title=_("返回列表"), url=found[0]), action)

@@ -16,13 +16,13 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
 from mulin.core.access.actions.wrong_person import move_consent
-from mulin.core.access.person_lookup import named
-from mulin.core.pages import Request, page
+from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.models import Consent, Person
-from mulin.core.workbench import Action, Link, Subject, serve_action
+from mulin.core.workbench import Action, ActionSubject, Link, serve_action
 
 
-class WhoForm(forms.Form):
+class CorrectPersonForm(forms.Form):
     """The form that names the person a record really belongs to."""
 
     who = forms.CharField(
@@ -33,22 +33,22 @@ class WhoForm(forms.Form):
     )
 
 
-def serve_correction(
+def serve_wrong_person_page(
     request: Request,
-    subject: Subject,
+    subject: ActionSubject,
     label: str,
     *,
     what: str,
     was: str,
     then: Sequence[str],
     move: Callable[[Person, forms.Form], object],
-    form: type[WhoForm] = WhoForm,
+    form: type[CorrectPersonForm] = CorrectPersonForm,
     instead: Link | None = None,
 ) -> HttpResponse:
     """Ask for the right person, list the effects, and call `move`; `instead` is the link if it was nobody."""
 
     def run(sent: forms.Form) -> None:
-        person = named(sent, "who", request.viewer)
+        person = resolve_person_field(sent, "who", request.viewer)
         move(person, sent)
         messages.success(request, _("改好了，现在记的是%(name)s。") % {"name": person.name})
 
@@ -58,15 +58,15 @@ def serve_correction(
     return serve_action(request, replace(subject, facts="access/wrong_person_facts.html", context=context.copy), action)
 
 
-@page(verb="people.edit", post=True)
-def consent(request: Request, uuid: UUID) -> HttpResponse:
+@declare_page_access(verb="people.edit", post=True)
+def reassign_consent(request: Request, uuid: UUID) -> HttpResponse:
     """Reassign a consent to the person who really gave it."""
     viewer, now = request.viewer, timezone.now()
-    row = gate.get(Consent.objects.select_related("person__place"), viewer, "read", uuid=uuid)
-    gate.need(viewer, "people.edit", row.person)
-    return serve_correction(
+    row = gate.get_visible_or_404(Consent.objects.select_related("person__place"), viewer, "read", uuid=uuid)
+    gate.require_permission(viewer, "people.edit", row.person)
+    return serve_wrong_person_page(
         request,
-        Subject(title=row.person.name, url=reverse("people:person", args=[row.person.uuid])),
+        ActionSubject(title=row.person.name, url=reverse("people:person", args=[row.person.uuid])),
         _("更正授权人"),
         what=f"{row.get_purpose_display()}：{row.wording}",
         was=f"{row.person.name} · {row.person.place.title}",

@@ -1,58 +1,76 @@
 """Actions that change a meeting; each writes an entry on the meeting's own thread.
 
-`publish_name` writes none: a person's withdrawal of consent must not appear in the register.
+`set_roll_name_public` writes none: a person's withdrawal of consent must not appear in the register.
 """
 
-from mulin.core.meetings.actions.calling import add_item, call, open_meeting, want
-from mulin.core.meetings.actions.conditions import classify, note_consent
-from mulin.core.meetings.actions.convening import Particulars
-from mulin.core.meetings.actions.correcting import correct_item, strike_item, strike_sign_in
-from mulin.core.meetings.actions.deciding import close, dispose
-from mulin.core.meetings.actions.door import AlreadyThere, Coming
-from mulin.core.meetings.actions.inviting import Entitled, answer_invitation, enlist, invite, publish_name, strike_off
-from mulin.core.meetings.actions.minutes import annotate, confirm_minutes, object_to_minutes, post_minutes
-from mulin.core.meetings.actions.posting import post_notice, send_material
-from mulin.core.meetings.actions.postponing import cancel
-from mulin.core.meetings.actions.signing import come_back, put_right, sign_in, sign_in_sheet, sign_out
-from mulin.core.meetings.actions.sitting import break_off, open_session, stand_aside, take_chair
-from mulin.core.meetings.actions.transition import keeping
+from mulin.core.meetings.actions.calling import add_agenda_item, call_meeting, create_meeting, request_meeting
+from mulin.core.meetings.actions.conditions import classify_agenda_item, record_mediation_consent
+from mulin.core.meetings.actions.convening import CallDetails
+from mulin.core.meetings.actions.correcting import correct_agenda_item, remove_agenda_item, remove_sign_in
+from mulin.core.meetings.actions.deciding import close_meeting, record_item_result
+from mulin.core.meetings.actions.door import AlreadyThere, SignInLine
+from mulin.core.meetings.actions.inviting import (
+    NewRollLine,
+    add_to_roll,
+    answer_invitation,
+    invite_to_meeting,
+    remove_from_roll,
+    set_roll_name_public,
+)
+from mulin.core.meetings.actions.minutes import annotate_minutes, confirm_minutes, object_to_minutes, post_minutes
+from mulin.core.meetings.actions.posting import publish_item_material, record_notice_posted
+from mulin.core.meetings.actions.postponing import cancel_meeting
+from mulin.core.meetings.actions.signing import (
+    correct_seat_holder,
+    record_attendee_return,
+    record_sign_in_sheet,
+    sign_in_attendee,
+    sign_out_attendee,
+)
+from mulin.core.meetings.actions.sitting import (
+    adjourn_without_quorum,
+    open_meeting_sitting,
+    record_attendee_recusal,
+    record_meeting_chair,
+)
+from mulin.core.meetings.actions.transition import batch_meeting_actions
 
 __all__ = [
     "AlreadyThere",
-    "Coming",
-    "Entitled",
-    "Particulars",
-    "add_item",
-    "annotate",
+    "CallDetails",
+    "NewRollLine",
+    "SignInLine",
+    "add_agenda_item",
+    "add_to_roll",
+    "adjourn_without_quorum",
+    "annotate_minutes",
     "answer_invitation",
-    "break_off",
-    "call",
-    "cancel",
-    "classify",
-    "close",
-    "come_back",
+    "batch_meeting_actions",
+    "call_meeting",
+    "cancel_meeting",
+    "classify_agenda_item",
+    "close_meeting",
     "confirm_minutes",
-    "correct_item",
-    "dispose",
-    "enlist",
-    "invite",
-    "keeping",
-    "note_consent",
+    "correct_agenda_item",
+    "correct_seat_holder",
+    "create_meeting",
+    "invite_to_meeting",
     "object_to_minutes",
-    "open_meeting",
-    "open_session",
+    "open_meeting_sitting",
     "post_minutes",
-    "post_notice",
-    "publish_name",
-    "put_right",
-    "send_material",
-    "sign_in",
-    "sign_in_sheet",
-    "sign_out",
-    "stand_aside",
-    "strike_item",
-    "strike_off",
-    "strike_sign_in",
-    "take_chair",
-    "want",
+    "publish_item_material",
+    "record_attendee_recusal",
+    "record_attendee_return",
+    "record_item_result",
+    "record_mediation_consent",
+    "record_meeting_chair",
+    "record_notice_posted",
+    "record_sign_in_sheet",
+    "remove_agenda_item",
+    "remove_from_roll",
+    "remove_sign_in",
+    "request_meeting",
+    "set_roll_name_public",
+    "sign_in_attendee",
+    "sign_out_attendee",
 ]

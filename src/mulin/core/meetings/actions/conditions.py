@@ -7,11 +7,11 @@ from datetime import date, datetime
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
-from mulin.core.meetings.actions.calling import line
+from mulin.core.meetings.actions.calling import clean_required_line
 from mulin.core.meetings.actions.transition import meeting_transaction
 
 
-def classify(
+def classify_agenda_item(
     *,
     number: str,
     order: int,
@@ -31,14 +31,16 @@ def classify(
                 "order": order,
                 "subject": subject,
                 "party_on": party_on.isoformat() if party_on else "",
-                "party_record": line(party_record, 120, _("请写党组织的讨论记在哪里。")) if party_on else "",
+                "party_record": clean_required_line(party_record, 120, _("请写党组织的讨论记在哪里。"))
+                if party_on
+                else "",
                 "mandate": mandate,
                 "mandate_until": mandate_until.isoformat() if mandate_until else "",
             }
             held.apply_entry("item_classified", fact)
 
 
-def note_consent(*, number: str, given: bool, by: Viewer, now: datetime) -> None:
+def record_mediation_consent(*, number: str, given: bool, by: Viewer, now: datetime) -> None:
     """Record whether all parties consent to a public mediation.
 
     Their names stay in the mediation file.

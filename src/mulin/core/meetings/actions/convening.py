@@ -8,21 +8,21 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.core.groups.models import Group, Kind
+from mulin.core.groups.models import Group, GroupKind
 from mulin.core.meetings.actions.transition import MeetingTransaction
 from mulin.core.meetings.models import Invitation
-from mulin.core.meetings.queries.procedures import procedure_on
-from mulin.core.meetings.rules import Meeting, Procedure
-from mulin.core.meetings.rules.wording import hosts
+from mulin.core.meetings.queries.procedures import get_procedure_in_force
+from mulin.core.meetings.rules import MeetingState, Procedure
+from mulin.core.meetings.rules.wording import describe_convenors
 from mulin.core.places.models import Place
-from mulin.core.places.normal import tidy
-from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal, need
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal, require
 
 
 @dataclass(frozen=True)
-class Particulars:
-    """Details of a meeting's call that only some procedures need; `Meeting` explains each."""
+class CallDetails:
+    """Details of a meeting's call that only some procedures need; `MeetingState` explains each."""
 
     urgent: str = ""
     part: Place | None = None
@@ -30,32 +30,32 @@ class Particulars:
     area: int = 0
 
 
-def particular_facts(given: Particulars | None, state: Meeting) -> dict[str, Any]:
+def build_call_details_payload(given: CallDetails | None, state: MeetingState) -> dict[str, Any]:
     """Return a call's details as an entry payload; if none are given, keep those of the last call."""
     facts = {name: getattr(state, name) for name in ("urgent", "part", "part_name", "women", "area")}
     if given is not None:
-        facts = {"urgent": tidy(given.urgent), "women": given.women, "area": given.area}
+        facts = {"urgent": collapse_whitespace(given.urgent), "women": given.women, "area": given.area}
         if given.part is not None:
-            need(given.part.path.startswith(state.place), _("没有这个地方。"))
+            require(given.part.path.startswith(state.place), _("没有这个地方。"))
             facts |= {"part": given.part.path, "part_name": given.part.name}
     return {name: value for name, value in facts.items() if value}
 
 
-def followed(state: Meeting, code: str | None, starts_at: datetime) -> Procedure | None:
+def find_applicable_procedure(state: MeetingState, code: str | None, starts_at: datetime) -> Procedure | None:
     """Return the procedure version in force on a meeting's day; a meeting that keeps its time keeps its version."""
     before = state.procedure.code if state.procedure else ""
     wanted = before if code is None else code
     if (wanted, starts_at) == (before, state.starts_at):
         return state.procedure
-    return procedure_on(wanted, local_day(starts_at), state.place) if wanted else None
+    return get_procedure_in_force(wanted, to_local_date(starts_at), state.place) if wanted else None
 
 
-def may_convene(procedure: Procedure | None, convenor: Group | None, place: Place) -> None:
+def require_place_and_convenor_fit(procedure: Procedure | None, convenor: Group | None, place: Place) -> None:
     """Refuse a meeting whose procedure is not meant for this kind of place or convenor."""
     if procedure is None:
         return
-    facts = {"title": procedure.name, "hosts": hosts(procedure), "place": place.title}
-    need(
+    facts = {"title": procedure.name, "hosts": describe_convenors(procedure), "place": place.title}
+    require(
         procedure.held_in in ("", place.kind),
         _("%(place)s不能开“%(title)s”：社区请选居民的会，村请选村民的会。") % facts,
     )
@@ -63,11 +63,11 @@ def may_convene(procedure: Procedure | None, convenor: Group | None, place: Plac
         raise Refusal(_("按“%(title)s”的规程，由%(hosts)s召集。") % facts)
 
 
-def invite_committee(held: MeetingTransaction) -> None:
+def invite_residents_committee(held: MeetingTransaction) -> None:
     """Invite the residents' committee to an owners' meeting (Property Management Regulations, article 14)."""
     if held.state.kind != "owners":
         return
-    committees = Group.objects.filter(kind=Kind.COMMITTEE, place_path=held.state.place, ended_on=None)
+    committees = Group.objects.filter(kind=GroupKind.COMMITTEE, place_path=held.state.place, ended_on=None)
     for unit in committees.exclude(uuid__in=[one.unit for one in held.state.invited.values() if one.unit]):
         row = Invitation.objects.create(meeting=held.meeting, unit=unit)
         held.apply_entry("invited", {"invited": str(row.uuid), "office": "", "unit": str(unit.uuid)})

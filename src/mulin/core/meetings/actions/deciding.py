@@ -5,17 +5,17 @@ from __future__ import annotations
 from datetime import datetime
 from uuid import UUID
 
-from mulin.core.events import MeetingClosing, MeetingDecided, MeetingHeld, publish
+from mulin.core.events import MeetingClosing, MeetingDecided, MeetingHeld, publish_event
 from mulin.core.gate import Viewer
-from mulin.core.meetings.actions.calling import paragraphs
-from mulin.core.meetings.actions.postponing import carry, want_again
-from mulin.core.meetings.actions.reckoning import minutes_by
+from mulin.core.meetings.actions.calling import clean_long_text
+from mulin.core.meetings.actions.postponing import carry_items_over, request_follow_up_meetings
+from mulin.core.meetings.actions.reckoning import compute_minutes_deadline
 from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
 from mulin.core.meetings.models import AgendaItem, Meeting
-from mulin.core.meetings.rules import OVER
+from mulin.core.meetings.rules import HELD_PHASES
 
 
-def dispose(
+def record_item_result(
     *,
     number: str,
     order: int,
@@ -29,29 +29,29 @@ def dispose(
 ) -> AgendaItem:
     """Record an agenda item's result; unless postponed, pass it at once to the thread the item is about."""
     with meeting_transaction(number, by=by, now=now, key=key, act=act) as held:
-        said = paragraphs(text, 4000)
+        said = clean_long_text(text, 4000)
         if not held.is_replay:
             fact = {"order": order, "text": said, "postponed": postponed, "at": (at or now).isoformat()}
             held.apply_entry("disposed", fact)
         item = AgendaItem.objects.get(meeting=held.meeting, order=order)
         if item.about and not postponed and not held.is_replay:
-            publish(MeetingDecided(number, item.about, said, by.ref, now))
+            publish_event(MeetingDecided(number, item.about, said, by.ref, now))
     return item
 
 
-def correct_result(held: MeetingTransaction, order: int, text: str, *, postponed: bool = False) -> None:
+def correct_item_result(held: MeetingTransaction, order: int, text: str, *, postponed: bool = False) -> None:
     """Replace the result of an agenda item whose vote turned out otherwise; the register keeps the old one."""
     item, writer = held.state.items[order], held.writer
     if not item.disposition or item.postponed:
         return
     held.apply_entry("result_corrected", {"order": order, "text": text, "postponed": postponed})
     if item.about:
-        publish(MeetingDecided(held.meeting.thread.number, item.about, text, writer.by.ref, writer.now))
-    if postponed and held.state.phase in OVER:
-        carry(held, [order])
+        publish_event(MeetingDecided(held.meeting.thread.number, item.about, text, writer.by.ref, writer.now))
+    if postponed and held.state.phase in HELD_PHASES:
+        carry_items_over(held, [order])
 
 
-def close(
+def close_meeting(
     *,
     number: str,
     by: Viewer,
@@ -68,13 +68,13 @@ def close(
     with meeting_transaction(number, by=by, now=now, key=key, act=act) as held:
         if not held.is_replay:
             ended = at or now
-            publish(MeetingClosing(number, by.ref, now))
+            publish_event(MeetingClosing(number, by.ref, now))
             fact = {
-                "summary": paragraphs(summary),
+                "summary": clean_long_text(summary),
                 "at": ended.isoformat(),
-                "minutes_by": minutes_by(held.state.procedure, ended),
+                "minutes_by": compute_minutes_deadline(held.state.procedure, ended),
             }
             held.apply_entry("closed", fact)
-            want_again(held)
-            publish(MeetingHeld(number, held.meeting.place_path, now))
+            request_follow_up_meetings(held)
+            publish_event(MeetingHeld(number, held.meeting.place_path, now))
     return held.meeting

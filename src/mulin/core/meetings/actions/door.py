@@ -16,10 +16,10 @@ from mulin.core.meetings.actions import eligibility
 from mulin.core.meetings.actions.transition import MeetingTransaction
 from mulin.core.meetings.models import Attendance, Capacity, Listed
 from mulin.core.people.models import Person
-from mulin.core.places.actions import clean_name
+from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Kind
-from mulin.core.places.normal import joined_name, name_key
-from mulin.core.records.days import local_day
+from mulin.core.places.normal import build_name_key, clean_typed_name
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 
@@ -36,7 +36,7 @@ class Namesake(AlreadyThere):
 
 
 @dataclass(frozen=True, kw_only=True)
-class Coming:
+class SignInLine:
     """One line of a sign-in sheet, with the arguments of `sign_in`; `went` is the time of leaving."""
 
     person: Person | None = None
@@ -52,17 +52,17 @@ class Coming:
     act: uuid.UUID | None = None
 
 
-def not_struck(row: Attendance | None) -> Attendance:
+def require_attendance_row(row: Attendance | None) -> Attendance:
     """Return the attendance row, or refuse when a device resends an action for a sign-in since removed."""
     if row is None:
         raise Refusal(_("这个签到记错了，已经去掉。"))
     return row
 
 
-class Door:
+class SignInBatch:
     """A batch of sign-ins, with the roll lines and seats that could match them; `save` stores new seats."""
 
-    def __init__(self, held: MeetingTransaction, comers: Sequence[Coming]) -> None:
+    def __init__(self, held: MeetingTransaction, comers: Sequence[SignInLine]) -> None:
         self.held = held
         self.by_household = held.state.procedure is not None and held.state.procedure.eligible == "households"
         offices = [one.office for one in comers if one.office]
@@ -80,7 +80,7 @@ class Door:
     def _load_candidate_seats(self, people: set[Person], offices: list[Office], names: set[str]) -> list[Attendance]:
         lines = {str(line.uuid) for line in self.roll}
         listed = [name for name, seat in self.held.state.seats.items() if seat.listed in lines]
-        first = {joined_name(name)[:1] for name in names}
+        first = {clean_typed_name(name)[:1] for name in names}
         # Load every seat with the same initial: namesakes are compared in Python, by their normalised names.
         initials = {either for one in first for either in (one, one.swapcase())}
         theirs = Q(person__in=people) | Q(office__in=offices) | Q(uuid__in=listed) | Q(initial__in=initials)
@@ -94,28 +94,32 @@ class Door:
         """Store the new attendance rows in one query."""
         Attendance.objects.bulk_create([row for row in self.seats if row.pk is None])
 
-    def assign_seat(self, one: Coming, *, again: bool, proxy: uuid.UUID | None = None) -> Attendance:
+    def assign_seat(self, one: SignInLine, *, again: bool, proxy: uuid.UUID | None = None) -> Attendance:
         """Return an arriving person's seat: a new one, one left earlier, or on a replay the one already given."""
         held, office, unit, came_at = self.held, one.office, one.unit, one.at or self.held.writer.now
         line = self._find_roll_line(one)
         who = one.person or (office.person if office else None) or (line.person if line else None)
-        shown = clean_name(office.holder_name if office else who.name if who else line.name if line else one.name, 120)
-        sits_as = one.capacity or (line.capacity if line else _usual(office, unit))
+        shown = clean_place_name(
+            office.holder_name if office else who.name if who else line.name if line else one.name, 120
+        )
+        sits_as = one.capacity or (line.capacity if line else _get_default_capacity(office, unit))
         if sits_as not in Capacity.values or (sits_as == Capacity.OFFICE) != (office is not None):
             raise Refusal(_("请选以什么身份来；任职的人请选职务。"))
-        if office is not None and not _held_on(office, came_at):
+        if office is not None and not _is_office_held_at(office, came_at):
             raise Refusal(_("%(name)s 那天不担任这个职务。") % {"name": shown})
-        line = line or eligibility.line_of(held, office, self.roll)
+        line = line or eligibility.find_office_holder_line(held, office, self.roll)
         before = self._find_earlier_seat(one, who, line, shown)
         if again:
-            return before or not_struck(next((row for row in reversed(self.seats) if row.name == shown), None))
+            return before or require_attendance_row(
+                next((row for row in reversed(self.seats) if row.name == shown), None)
+            )
         if before is not None:
             return self._readmit_attendee(before, shown, came_at)
         if not one.another:
             self._refuse_namesake(who, line, shown)
-        eligibility.admit(held, who, sits_as, of_age=one.of_age or line is not None)
+        eligibility.require_voting_eligibility(held, who, sits_as, of_age=one.of_age or line is not None)
         if proxy:
-            eligibility.need_same_household(held, who, proxy, shown)
+            eligibility.require_proxy_from_household(held, who, proxy, shown)
         row = Attendance(
             uuid=one.act or uuid.uuid4(),
             meeting=held.meeting,
@@ -144,7 +148,7 @@ class Door:
         """Apply one event to a seat whose row may not be stored yet."""
         row.left_at = self.held.apply_entry(verb, {"seat": str(row.uuid), **fact}).seats[str(row.uuid)].left_at
 
-    def _find_roll_line(self, one: Coming) -> Listed | None:
+    def _find_roll_line(self, one: SignInLine) -> Listed | None:
         """Find an arriving person's line on the meeting's roll of entitled people."""
         if one.listed:
             line = next((line for line in self.roll if str(line.uuid) == str(one.listed)), None)
@@ -168,16 +172,18 @@ class Door:
 
     def _refuse_namesake(self, who: Person | None, line: Listed | None, name: str) -> None:
         """Refuse what may be a second seat for one person, signed in both as a resident and some other way."""
-        key = name_key(name)
+        key = build_name_key(name)
         for row in self.seats:
             apart = (who and row.person_id) or (line and self.held.state.seats[str(row.uuid)].listed)
-            if row.left_at is None and not apart and name_key(row.name) == key:
+            if row.left_at is None and not apart and build_name_key(row.name) == key:
                 said = _(
                     "已经有一位%(name)s签到了（%(capacity)s）。是同一位就不用再签；身份记错了，先在“更正签到”里删除再签。"
                 )
                 raise Namesake(said % {"name": name, "capacity": row.get_capacity_display()}, row)
 
-    def _find_earlier_seat(self, one: Coming, who: Person | None, line: Listed | None, name: str) -> Attendance | None:
+    def _find_earlier_seat(
+        self, one: SignInLine, who: Person | None, line: Listed | None, name: str
+    ) -> Attendance | None:
         """Find an arrival's earlier seat in this sitting; a person known only by name is matched by name."""
         state = self.held.state
 
@@ -217,10 +223,10 @@ class Door:
         return next((str(row.uuid) for row in same if self._is_in_current_sitting(row)), "")
 
 
-def _usual(office: Office | None, unit: Group | None) -> str:
+def _get_default_capacity(office: Office | None, unit: Group | None) -> str:
     return Capacity.OFFICE if office else Capacity.UNIT if unit else Capacity.RESIDENT
 
 
-def _held_on(office: Office, at: datetime) -> bool:
-    day = local_day(at)
+def _is_office_held_at(office: Office, at: datetime) -> bool:
+    day = to_local_date(at)
     return office.starts_on <= day and (office.ends_on is None or day <= office.ends_on)

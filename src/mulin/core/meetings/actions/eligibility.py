@@ -9,33 +9,36 @@ from uuid import UUID
 
 from django.utils.translation import gettext as _
 
-from mulin.core.groups.models import Kind, Office
-from mulin.core.groups.serving import Member, serving
+from mulin.core.groups.models import GroupKind, Office
+from mulin.core.groups.serving import ServingMember, list_serving_members
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Attendance, Capacity, Listed
 from mulin.core.meetings.rules.procedure import ELIGIBLE
-from mulin.core.people.ages import has_reached
+from mulin.core.people.ages import has_reached_age
 from mulin.core.people.models import Merge, Person
 from mulin.core.places.models import Kind as PlaceKind
-from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal, need
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal, require
 from mulin.core.registry import Registry
 
 if TYPE_CHECKING:
     from mulin.core.meetings.actions.transition import MeetingTransaction
 
-BY_OFFICE = {"delegates": (Kind.COMMITTEE, Capacity.COMMITTEE), "supervisors": (Kind.SUPERVISORS, Capacity.SUPERVISOR)}
+BY_OFFICE = {
+    "delegates": (GroupKind.COMMITTEE, Capacity.COMMITTEE),
+    "supervisors": (GroupKind.SUPERVISORS, Capacity.SUPERVISOR),
+}
 EX_OFFICIO = (Capacity.COMMITTEE, Capacity.SUPERVISOR, Capacity.STAKEHOLDER)  # wherever they live
-_rolls: Registry[str, tuple[str, Callable[[str, date], list[Member]]]] = Registry()
-_households: Registry[str, Callable[[str, date, Member, Member], bool]] = Registry()
+_rolls: Registry[str, tuple[str, Callable[[str, date], list[ServingMember]]]] = Registry()
+_households: Registry[str, Callable[[str, date, ServingMember, ServingMember], bool]] = Registry()
 
 
-def register_households(name: str, together: Callable[[str, date, Member, Member], bool]) -> None:
+def register_household_matcher(name: str, together: Callable[[str, date, ServingMember, ServingMember], bool]) -> None:
     """Register an app's test of whether two of a convenor's members are one household, wherever they live."""
     _households.add(name, together)
 
 
-def register_roll(eligible: str, capacity: str, members: Callable[[str, date], list[Member]]) -> None:
+def register_roll_source(eligible: str, capacity: str, members: Callable[[str, date], list[ServingMember]]) -> None:
     """Register an app's function that lists a meeting's entitled members, given convenor uuid and date."""
     _rolls.add(eligible, (capacity, members))
 
@@ -48,7 +51,7 @@ class AgeUnclear(Refusal):
     """A refusal because the person comes of age this year and no birthday is on record."""
 
 
-def need_voter(person: Person, *, path: str, age: int, day: date, of_age: bool = False) -> None:
+def require_eligible_voter(person: Person, *, path: str, age: int, day: date, of_age: bool = False) -> None:
     """Refuse a voter who lives elsewhere or is too young; `of_age` means that the birthday was checked.
 
     Raises
@@ -65,35 +68,39 @@ def need_voter(person: Person, *, path: str, age: int, day: date, of_age: bool =
         raise NoVote(_("按登记，%(name)s 不住在这里，不能算一票。") % facts)
     if person.birth_year is None:
         return
-    if has_reached(person, age, day) is False:
+    if has_reached_age(person, age, day) is False:
         raise NoVote(_("%(name)s 还不满 %(age)s 周岁，不能算一票。") % facts)
     if not person.birth_date and day.year - person.birth_year == age and not of_age:
         raise AgeUnclear(_("%(name)s 今年才满 %(age)s 周岁，请核对生日过了没有。") % facts)
 
 
-def _day(held: MeetingTransaction) -> date:
-    return local_day(held.state.starts_at or held.writer.now)
+def _get_meeting_day(held: MeetingTransaction) -> date:
+    return to_local_date(held.state.starts_at or held.writer.now)
 
 
-def admit(held: MeetingTransaction, person: Person | None, capacity: str, *, of_age: bool = False) -> None:
+def require_voting_eligibility(
+    held: MeetingTransaction, person: Person | None, capacity: str, *, of_age: bool = False
+) -> None:
     """Check the residence and age of a person who is listed or signed in with a vote."""
-    state, procedure = held.state, held.state.procedure or rules.PLAIN
+    state, procedure = held.state, held.state.procedure or rules.NO_PROCEDURE
     if person and procedure.least_age and capacity in ELIGIBLE[procedure.eligible] and capacity not in EX_OFFICIO:
-        need_voter(person, path=state.part or state.place, age=procedure.least_age, day=_day(held), of_age=of_age)
+        require_eligible_voter(
+            person, path=state.part or state.place, age=procedure.least_age, day=_get_meeting_day(held), of_age=of_age
+        )
 
 
-def _members(held: MeetingTransaction) -> tuple[list[Member], str]:
-    eligible = (held.state.procedure or rules.PLAIN).eligible
+def _list_ex_officio_members(held: MeetingTransaction) -> tuple[list[ServingMember], str]:
+    eligible = (held.state.procedure or rules.NO_PROCEDURE).eligible
     if eligible in _rolls:
         capacity, members = _rolls[eligible]
-        return (members(held.state.convenor, _day(held)) if held.state.convenor else []), capacity
+        return (members(held.state.convenor, _get_meeting_day(held)) if held.state.convenor else []), capacity
     kind, capacity = BY_OFFICE.get(eligible, ("", ""))
-    return (serving(kind, held.state.place, _day(held)) if kind else []), capacity
+    return (list_serving_members(kind, held.state.place, _get_meeting_day(held)) if kind else []), capacity
 
 
-def list_members(held: MeetingTransaction) -> None:
+def sync_ex_officio_roll(held: MeetingTransaction) -> None:
     """Add a meeting's ex officio members to its roll, and strike those of a previously chosen procedure."""
-    members, capacity = _members(held)
+    members, capacity = _list_ex_officio_members(held)
     for name, line in held.state.roll.items():
         if line.capacity in EX_OFFICIO and line.capacity != capacity and not held.state.sitting_seats:
             held.apply_entry("struck_off", {"listed": name})
@@ -114,41 +121,41 @@ def list_members(held: MeetingTransaction) -> None:
         Listed.objects.bulk_create(rows)
 
 
-def need_dispensable(held: MeetingTransaction, line: Listed | None) -> None:
+def require_removable_from_roll(held: MeetingTransaction, line: Listed | None) -> None:
     """Refuse to strike a serving member off a meeting's roll, which would lower the quorum."""
     if line is not None and line.capacity in EX_OFFICIO:
-        serves = any(one.is_same_person(line.person_id, line.name) for one in _members(held)[0])
-        need(not serves, _("%(name)s 还在任，是这个会的组成人员，不能去掉。") % {"name": line.name})
+        serves = any(one.is_same_person(line.person_id, line.name) for one in _list_ex_officio_members(held)[0])
+        require(not serves, _("%(name)s 还在任，是这个会的组成人员，不能去掉。") % {"name": line.name})
 
 
-def need_same_household(held: MeetingTransaction, absent: Person | None, proxy: UUID, name: str = "") -> None:
+def require_proxy_from_household(held: MeetingTransaction, absent: Person | None, proxy: UUID, name: str = "") -> None:
     """Refuse a proxy for a rural collective's member unless an adult member of the same household (article 27)."""
-    if (held.state.procedure or rules.PLAIN).eligible != "stakeholders":
+    if (held.state.procedure or rules.NO_PROCEDURE).eligible != "stakeholders":
         return
     seat = Attendance.objects.filter(meeting=held.meeting, uuid=proxy, capacity=Capacity.STAKEHOLDER).first()
     if seat and held.state.convenor:
-        both = Member(absent, name), Member(seat.person, seat.name)
-        if any(together(held.state.convenor, _day(held), *both) for together in _households.values()):
+        both = ServingMember(absent, name), ServingMember(seat.person, seat.name)
+        if any(together(held.state.convenor, _get_meeting_day(held), *both) for together in _households.values()):
             return
     other = seat.person if seat else None
     same = absent and other and absent.place_id == other.place_id and absent.household_id == other.household_id
-    need(same and absent and absent.place.kind == PlaceKind.DOOR, _("只能由同一户的成年成员代为参加。"))
+    require(same and absent and absent.place.kind == PlaceKind.DOOR, _("只能由同一户的成年成员代为参加。"))
 
 
-def line_of(held: MeetingTransaction, office: Office | None, roll: Iterable[Listed]) -> Listed | None:
+def find_office_holder_line(held: MeetingTransaction, office: Office | None, roll: Iterable[Listed]) -> Listed | None:
     """Find the roll line of a person signing in by office at a meeting made up of office holders."""
-    if office is None or (held.state.procedure or rules.PLAIN).eligible not in BY_OFFICE:
+    if office is None or (held.state.procedure or rules.NO_PROCEDURE).eligible not in BY_OFFICE:
         return None
     if office.person_id:
         return next((line for line in roll if line.person_id == office.person_id), None)
     return next((line for line in roll if line.name == office.holder_name and line.capacity in EX_OFFICIO), None)
 
 
-def need_supervisor_in_chair(state: rules.Meeting, day: date) -> None:
+def require_supervisor_in_chair(state: rules.MeetingState, day: date) -> None:
     """Refuse to appraise the committee unless a member of its supervisory committee chairs the meeting."""
     chair = Attendance.objects.filter(uuid=state.chair).first() if state.chair else None
-    supervisors = serving(Kind.SUPERVISORS, state.place, day)
-    need(
+    supervisors = list_serving_members(GroupKind.SUPERVISORS, state.place, day)
+    require(
         chair and any(one.is_same_person(chair.person_id, chair.name) for one in supervisors),
         _("民主评议要由居（村）务监督委员会的成员主持：请先给这位签到，再记下由这位主持。"),
     )

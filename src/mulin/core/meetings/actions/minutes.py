@@ -8,15 +8,15 @@ from datetime import datetime
 
 from django.utils.translation import gettext as _
 
-from mulin.core.events import MinutesConfirmed, publish
+from mulin.core.events import MinutesConfirmed, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.meetings import rules
-from mulin.core.meetings.actions.calling import paragraphs
+from mulin.core.meetings.actions.calling import clean_long_text
 from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
 from mulin.core.meetings.models import Attendance, Minutes, Objection
-from mulin.core.meetings.projection import text_hash
-from mulin.core.meetings.queries.identity import own_seats
-from mulin.core.records.sealed import seal
+from mulin.core.meetings.projection import hash_minutes_text
+from mulin.core.meetings.queries.identity import list_seats_of_logins
+from mulin.core.records.sealed import store_sealed_text
 from mulin.core.refusals import Changed, Refusal
 
 LONGEST_MINUTES, LONGEST_OBJECTION = 60_000, 4000
@@ -32,7 +32,7 @@ def post_minutes(
     Changed
         Somebody posted another version after `based_on`, the version this one was written from.
     """
-    said = paragraphs(text, LONGEST_MINUTES)
+    said = clean_long_text(text, LONGEST_MINUTES)
     if not said:
         raise Refusal(_("请写会议纪要。"))
     with meeting_transaction(number, by=by, now=now, key=key) as held:
@@ -41,7 +41,7 @@ def post_minutes(
             return Minutes.objects.get(meeting=held.meeting, version=last)
         if based_on is not None and based_on != last:
             raise Changed(_("您打开以后，有人改过纪要。您写的还在，请对照新的内容再保存一次。"))
-        held.apply_entry("minutes_posted", {"version": last + 1, "sha256": text_hash(said)})
+        held.apply_entry("minutes_posted", {"version": last + 1, "sha256": hash_minutes_text(said)})
         return Minutes.objects.create(meeting=held.meeting, version=last + 1, text=said, posted_at=now)
 
 
@@ -49,13 +49,13 @@ def object_to_minutes(
     *, number: str, seat: uuid.UUID, text: str, by: Viewer, now: datetime, key: str = ""
 ) -> Objection:
     """Record an attendee's objection to the minutes; it stays attached to them."""
-    said = paragraphs(text, LONGEST_OBJECTION)
+    said = clean_long_text(text, LONGEST_OBJECTION)
     if not said:
         raise Refusal(_("请写哪里不对。"))
     with meeting_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return Objection.objects.filter(meeting=held.meeting, seat__uuid=seat).latest("pk")
-        words, sealed = seal(said)
+        words, sealed = store_sealed_text(said)
         name = uuid.uuid4()
         state = held.apply_entry("minutes_objected", {"objection": str(name), "seat": str(seat), "text": sealed})
         assert state.minutes is not None  # noqa: S101  the rules have refused
@@ -69,7 +69,7 @@ def object_to_minutes(
         )
 
 
-def _need_signatures(held: MeetingTransaction, signed: set[str], refused: set[str]) -> None:
+def _require_valid_signatures(held: MeetingTransaction, signed: set[str], refused: set[str]) -> None:
     """Require signatures from attendees, at least one of whom did not write the minutes.
 
     Checked here and not in the fold, because earlier releases confirmed minutes without signatures.
@@ -79,7 +79,7 @@ def _need_signatures(held: MeetingTransaction, signed: set[str], refused: set[st
     if not signed | refused <= held.state.attendees:
         raise Refusal(_("只有本人到了会的才能签字；请人代的、只来了没开成那一次的不算。"))
     writers = {line.actor for line in held.lines if line.verb == "minutes_posted"}
-    if signed <= own_seats(held.meeting, writers):
+    if signed <= list_seats_of_logins(held.meeting, writers):
         raise Refusal(_("不能只有写纪要的人自己签字，还要请一位到会的人看过签字。"))
 
 
@@ -92,7 +92,7 @@ def confirm_minutes(
     signed: Sequence[uuid.UUID] = (),
     refused: Sequence[uuid.UUID] = (),
     key: str = "",
-) -> rules.Meeting:
+) -> rules.MeetingState:
     """Confirm the minutes by their SHA-256, which makes them final; `signed` and `refused` are seat uuids."""
     with meeting_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
@@ -104,14 +104,14 @@ def confirm_minutes(
                 "refused": sorted(str(seat) for seat in refused),
             }
             held.apply_entry("minutes_confirmed", fact)
-            _need_signatures(held, set(map(str, signed)), set(map(str, refused)))
-            publish(MinutesConfirmed(number, sha256, now))
+            _require_valid_signatures(held, set(map(str, signed)), set(map(str, refused)))
+            publish_event(MinutesConfirmed(number, sha256, now))
         return held.state
 
 
-def annotate(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> rules.Meeting:
+def annotate_minutes(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> rules.MeetingState:
     """Add a public note, which should name nobody, to confirmed minutes."""
     with meeting_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            held.apply_entry("annotated", {"text": paragraphs(text, LONGEST_OBJECTION)})
+            held.apply_entry("annotated", {"text": clean_long_text(text, LONGEST_OBJECTION)})
         return held.state

@@ -9,25 +9,27 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.meetings import rules
-from mulin.core.meetings.actions.calling import line, paragraphs
+from mulin.core.meetings.actions.calling import clean_long_text, clean_required_line
 from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
-from mulin.core.records.attachments import keep
+from mulin.core.records.attachments import create_attachment
 from mulin.core.records.models import Attachment
 
 LONGEST_WHERE = 200
 NOTICE = "notice"  # the role of the photo
 
 
-def material_role(order: int) -> str:
+def format_material_role(order: int) -> str:
     """Return the attachment role under which an agenda item's files are stored."""
     return f"material-{order}"
 
 
-def _kept(held: MeetingTransaction, data: bytes, role: str) -> str:
-    return keep(held.meeting.thread, data, role=role, audience=Attachment.PUBLIC, now=held.writer.now).sha256
+def _store_public_attachment(held: MeetingTransaction, data: bytes, role: str) -> str:
+    return create_attachment(
+        held.meeting.thread, data, role=role, audience=Attachment.PUBLIC, now=held.writer.now
+    ).sha256
 
 
-def post_notice(
+def record_notice_posted(
     *,
     number: str,
     posted_at: datetime,
@@ -36,17 +38,17 @@ def post_notice(
     now: datetime,
     photo: bytes | None = None,
     key: str = "",
-) -> rules.Meeting:
+) -> rules.MeetingState:
     """Record where and when a meeting's notice was posted; `photo` shows it on the wall."""
     with meeting_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            sha256 = _kept(held, photo, NOTICE) if photo else ""
-            said = line(where, LONGEST_WHERE, _("请写贴在哪里。"))
+            sha256 = _store_public_attachment(held, photo, NOTICE) if photo else ""
+            said = clean_required_line(where, LONGEST_WHERE, _("请写贴在哪里。"))
             held.apply_entry("notice_posted", {"posted_at": posted_at.isoformat(), "where": said, "photo": sha256})
         return held.state
 
 
-def send_material(
+def publish_item_material(
     *,
     number: str,
     order: int,
@@ -56,15 +58,15 @@ def send_material(
     files: Sequence[bytes] = (),
     handed_at: datetime | None = None,
     key: str = "",
-) -> rules.Meeting:
+) -> rules.MeetingState:
     """Publish the reading material for an agenda item.
 
     `handed_at` is when the voters already received it on paper. If it is later than the procedure allows,
     the item may be discussed but not voted on.
     """
-    said, handed = paragraphs(text), {"handed_at": handed_at.isoformat()} if handed_at else {}
+    said, handed = clean_long_text(text), {"handed_at": handed_at.isoformat()} if handed_at else {}
     with meeting_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            kept = [_kept(held, data, material_role(order)) for data in files]
+            kept = [_store_public_attachment(held, data, format_material_role(order)) for data in files]
             held.apply_entry("material_sent", {"order": order, "text": said, "files": kept, **handed})
         return held.state

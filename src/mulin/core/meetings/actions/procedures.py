@@ -20,45 +20,52 @@ from mulin import canon
 from mulin.core import gate, typed
 from mulin.core.gate import Viewer
 from mulin.core.meetings import kinds
-from mulin.core.meetings.actions.convening import may_convene
+from mulin.core.meetings.actions.convening import require_place_and_convenor_fit
 from mulin.core.meetings.models import LocalFigures, Meeting, ProcedureVersion
-from mulin.core.meetings.queries.procedures import columns, history, newest_local, procedure_on, rules_on, with_local
+from mulin.core.meetings.queries.procedures import (
+    apply_local_figures,
+    build_procedure_columns,
+    get_latest_local_rules,
+    get_procedure_in_force,
+    get_rules_in_force,
+    list_rule_versions,
+)
 from mulin.core.meetings.rules import Procedure
-from mulin.core.meetings.rules.laws import citation
-from mulin.core.meetings.rules.limits import too_lax
+from mulin.core.meetings.rules.laws import parse_citation
+from mulin.core.meetings.rules.limits import is_laxer_than_law
 from mulin.core.meetings.rules.procedure import LOCAL, UNVERIFIED
 from mulin.core.meetings.rules.usual import SHIPPED
 from mulin.core.places.models import Place
-from mulin.core.places.normal import tidy
-from mulin.core.places.permission import need_at
-from mulin.core.places.queries import communities
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.queries import list_communities
 from mulin.core.records.calendar import VERB
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 
-def _checked(source: str, starts_on: date, now: datetime) -> str:
+def _clean_rule_source(source: str, starts_on: date, now: datetime) -> str:
     """Return the cleaned source of a rule change; refuse an unusable source or a start date in the past.
 
     A source that looks like a stored citation is refused: its figure would be shown as the law's own.
     """
-    source = tidy(source).lstrip(UNVERIFIED)[:200]
-    if not typed.plain(source) or source == LOCAL or citation(source):
+    source = collapse_whitespace(source).lstrip(UNVERIFIED)[:200]
+    if not typed.normalize_input(source) or source == LOCAL or parse_citation(source):
         raise Refusal(_("请写明按什么定的：哪条规定，或者谁决定的。"))
-    if starts_on < local_day(now):
+    if starts_on < to_local_date(now):
         raise Refusal(_("只能从今天或以后的日子算起。"))
     return source
 
 
-def _need_lawful(above: Any, changed: Mapping[str, Any]) -> None:
-    kind = kinds.of(above.code)
+def _require_no_laxer_figures(above: Any, changed: Mapping[str, Any]) -> None:
+    kind = kinds.get_rule_kind(above.code)
     for rule in kind.figures(above, ()):
         if rule.name in changed and kind.laxer(above, rule.name, changed[rule.name]):
             said = _("%(title)s：%(source)s规定“%(words)s”，本地只能定得更严。")
             raise Refusal(said % {"title": rule.title, "source": rule.source, "words": rule.words})
 
 
-def set_procedure(
+def create_procedure_version(
     *, code: str, figures: Mapping[str, Any], starts_on: date, source: str, by: Viewer, now: datetime
 ) -> Any:
     """Change the figures of a procedure, or of an app's rules, from a given day on.
@@ -68,11 +75,11 @@ def set_procedure(
     """
     if not by.can_somewhere(VERB):
         raise Http404
-    source = _checked(source, starts_on, now)
+    source = _clean_rule_source(source, starts_on, now)
     with transaction.atomic():
         versions = ProcedureVersion.objects.filter(code=code)
         last = versions.select_for_update().order_by("-starts_on").first()
-        known = history(code)
+        known = list_rule_versions(code)
         if not known:
             raise Http404
         before = known[0]
@@ -82,44 +89,48 @@ def set_procedure(
         changed = {name: value for name, value in figures.items() if getattr(before, name) != value}
         if not changed and starts_on >= before.starts_on:
             raise Refusal(_("没有改动。"))
-        _need_lawful(kinds.of(code).shipped.get(code, before), changed)
+        _require_no_laxer_figures(kinds.get_rule_kind(code).shipped.get(code, before), changed)
         sources = {**before.sources, **dict.fromkeys(changed, source)}
         made = replace(before, starts_on=starts_on, sources=sources, **changed)
         replaced.delete()
         versions.exclude(ends_on__lt=starts_on).update(ends_on=starts_on - timedelta(days=1))
-        row = {"order": last.order if last else 0, "set_by": by.ref, "set_at": now, **columns(made)}
+        row = {"order": last.order if last else 0, "set_by": by.ref, "set_at": now, **build_procedure_columns(made)}
         versions.update_or_create(starts_on=starts_on, defaults=row)  # an app's first version has no row to lock
     return made
 
 
-def _need_held_there(street: Procedure, place: Place, figures: Mapping[str, Any]) -> None:
-    may_convene(street, None, place)
-    in_person = too_lax(SHIPPED.get(street.code, street), "quorum", None) and not street.by_area
+def _require_valid_local_override(street: Procedure, place: Place, figures: Mapping[str, Any]) -> None:
+    require_place_and_convenor_fit(street, None, place)
+    in_person = is_laxer_than_law(SHIPPED.get(street.code, street), "quorum", None) and not street.by_area
     if in_person and figures.get("proxies", 0) > street.proxies:
         raise Refusal(_("这种会的法定人数按到场的人算，社区不能自己定请人代。"))
 
 
-def set_local_figures(
+def override_procedure_locally(
     *, code: str, place: Place, figures: Mapping[str, Any], starts_on: date, source: str, by: Viewer, now: datetime
 ) -> Any:
     """Give one community its own procedure figures from a given day on.
 
     A figure set back to the sub-district's value follows the sub-district again. `figures` are compared with
-    `newest_local`. The community's rows from that day on are replaced; meetings keep their stored rules.
+    `get_latest_local_rules`. The community's rows from that day on are replaced; meetings keep their stored rules.
     """
-    kind = kinds.of(code)
-    need_at(by, kind.verb, place.path)
-    source = _checked(source, starts_on, now)
+    kind = kinds.get_rule_kind(code)
+    require_permission_at(by, kind.verb, place.path)
+    source = _clean_rule_source(source, starts_on, now)
     with transaction.atomic():
-        gate.get(communities().select_for_update(), by, "read", pk=place.pk)
-        street = procedure_on(code, starts_on) if kind is kinds.MEETINGS else rules_on(code, starts_on)
-        before = newest_local(code, place.path, local_day(now))
+        gate.get_visible_or_404(list_communities().select_for_update(), by, "read", pk=place.pk)
+        street = (
+            get_procedure_in_force(code, starts_on)
+            if kind is kinds.MEETING_RULE_KIND
+            else get_rules_in_force(code, starts_on)
+        )
+        before = get_latest_local_rules(code, place.path, to_local_date(now))
         changed = {name: value for name, value in figures.items() if getattr(before, name) != value}
-        if kind is kinds.MEETINGS:
-            _need_held_there(street, place, changed)
+        if kind is kinds.MEETING_RULE_KIND:
+            _require_valid_local_override(street, place, changed)
         if not changed and starts_on >= before.starts_on:
             raise Refusal(_("没有改动。"))
-        _need_lawful(street, changed)
+        _require_no_laxer_figures(street, changed)
         rows = LocalFigures.objects.filter(place=place, code=code)
         last = rows.order_by("starts_on").last()
         earlier = json.loads(last.sources) if last else {}
@@ -137,4 +148,4 @@ def set_local_figures(
             set_by=by.ref,
             set_at=now,
         )
-    return with_local(street, row)
+    return apply_local_figures(street, row)

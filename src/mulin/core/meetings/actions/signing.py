@@ -12,19 +12,19 @@ from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.core.access.actions.wrong_person import note_moved
+from mulin.core.access.actions.wrong_person import record_person_correction
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, Office
 from mulin.core.meetings.actions import eligibility
-from mulin.core.meetings.actions.door import AlreadyThere, Coming, Door, Namesake, not_struck
-from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction, token_of
+from mulin.core.meetings.actions.door import AlreadyThere, Namesake, SignInBatch, SignInLine, require_attendance_row
+from mulin.core.meetings.actions.transition import MeetingTransaction, format_action_token, meeting_transaction
 from mulin.core.meetings.models import Attendance
 from mulin.core.people.models import Person
 from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal
 
 
-def sign_in(
+def sign_in_attendee(
     *,
     number: str,
     by: Viewer,
@@ -54,7 +54,7 @@ def sign_in(
     AlreadyThere
         She is signed in and has not gone; her seat comes with it.
     """
-    one = Coming(
+    one = SignInLine(
         person=person,
         office=office,
         unit=unit,
@@ -67,29 +67,31 @@ def sign_in(
         act=act,
     )
     with meeting_transaction(number, by=by, now=now, key=key, act=act) as held:
-        door = Door(held, [one])
+        door = SignInBatch(held, [one])
         row = door.assign_seat(one, again=held.is_replay, proxy=proxy)
         door.save()
         return row
 
 
-def sign_in_sheet(*, number: str, lines: Sequence[Coming], by: Viewer, now: datetime) -> list[Attendance | Refusal]:
+def record_sign_in_sheet(
+    *, number: str, lines: Sequence[SignInLine], by: Viewer, now: datetime
+) -> list[Attendance | Refusal]:
     """Sign in everybody on a sheet, and out again where noted; return each line's seat or refusal.
 
     A refused line does not hold up the others. A line whose `act` was done before changes nothing.
     """
     with meeting_transaction(number, by=by, now=now) as held:
-        door, before = Door(held, lines), held.state
-        found = [_from_sheet(door, one) for one in lines]
+        door, before = SignInBatch(held, lines), held.state
+        found = [_process_sheet_line(door, one) for one in lines]
         door.save()
         held.is_unchanged = held.state is before
         return found
 
 
-def _from_sheet(door: Door, one: Coming) -> Attendance | Refusal:
+def _process_sheet_line(door: SignInBatch, one: SignInLine) -> Attendance | Refusal:
     found: Attendance | Refusal
     try:
-        with _once(door.held, one.act) as again:
+        with _claim_action_token(door.held, one.act) as again:
             found = row = door.assign_seat(one, again=again)
     except AlreadyThere as there:
         if isinstance(there, Namesake):
@@ -100,7 +102,7 @@ def _from_sheet(door: Door, one: Coming) -> Attendance | Refusal:
     if one.went:
         try:
             # Leaving is a second action of the same line, so it gets a token derived from the line's.
-            with _once(door.held, uuid.uuid5(one.act, "went") if one.act else None) as again:
+            with _claim_action_token(door.held, uuid.uuid5(one.act, "went") if one.act else None) as again:
                 if not again:
                     door.apply_seat_event(row, "signed_out", left_at=one.went.isoformat())
         except Refusal as refusal:
@@ -109,18 +111,18 @@ def _from_sheet(door: Door, one: Coming) -> Attendance | Refusal:
 
 
 @contextmanager
-def _once(held: MeetingTransaction, act: uuid.UUID | None) -> Iterator[bool]:
+def _claim_action_token(held: MeetingTransaction, act: uuid.UUID | None) -> Iterator[bool]:
     """Yield whether a device's action was already applied; a refused one may be sent again."""
     if act is None:
         yield False
         return
     # The savepoint rolls the claim back if the line is refused.
     with transaction.atomic():
-        yield idempotency.claim(token_of(act), now=held.writer.now) is not None
-        idempotency.settle(token_of(act), held.meeting.thread.number)
+        yield idempotency.claim_form_token(format_action_token(act), now=held.writer.now) is not None
+        idempotency.store_form_token_result(format_action_token(act), held.meeting.thread.number)
 
 
-def put_right(*, number: str, seat: uuid.UUID, person: Person, by: Viewer, now: datetime) -> Attendance:
+def correct_seat_holder(*, number: str, seat: uuid.UUID, person: Person, by: Viewer, now: datetime) -> Attendance:
     """Reassign a seat to the right person; speeches and votes recorded for the seat stay with it."""
     with meeting_transaction(number, by=by, now=now) as held:
         row = Attendance.objects.select_related("person").filter(meeting=held.meeting, uuid=seat).first()
@@ -133,22 +135,24 @@ def put_right(*, number: str, seat: uuid.UUID, person: Person, by: Viewer, now: 
             raise Refusal(_("记的就是这一位。"))
         if Attendance.objects.filter(meeting=held.meeting, person=person).exists():
             raise Refusal(_("%(name)s 已经签到了。") % {"name": person.name})
-        eligibility.admit(held, person, row.capacity)
-        note_moved(what="seat", was=row.person, right=person, path=held.meeting.place_path, by=by, now=now)
+        eligibility.require_voting_eligibility(held, person, row.capacity)
+        record_person_correction(
+            what="seat", was=row.person, right=person, path=held.meeting.place_path, by=by, now=now
+        )
         row.person, row.name = person, person.name
         row.save(update_fields=["person", "name"])
     return row
 
 
-def _moved(number: str, verb: str, seat: uuid.UUID, by: Viewer, now: datetime, **token: Any) -> Attendance:
+def _record_seat_event(number: str, verb: str, seat: uuid.UUID, by: Viewer, now: datetime, **token: Any) -> Attendance:
     fact = token.pop("fact")
     with meeting_transaction(number, by=by, now=now, **token) as held:
         if not held.is_replay:
             held.apply_entry(verb, {"seat": str(seat), **fact})
-        return not_struck(held.meeting.attendance.filter(uuid=seat).first())
+        return require_attendance_row(held.meeting.attendance.filter(uuid=seat).first())
 
 
-def sign_out(
+def sign_out_attendee(
     *,
     number: str,
     seat: uuid.UUID,
@@ -159,10 +163,12 @@ def sign_out(
     key: str = "",
 ) -> Attendance:
     """Record that an attendee left a meeting."""
-    return _moved(number, "signed_out", seat, by, now, fact={"left_at": (at or now).isoformat()}, act=act, key=key)
+    return _record_seat_event(
+        number, "signed_out", seat, by, now, fact={"left_at": (at or now).isoformat()}, act=act, key=key
+    )
 
 
-def come_back(
+def record_attendee_return(
     *,
     number: str,
     seat: uuid.UUID,
@@ -173,4 +179,6 @@ def come_back(
     key: str = "",
 ) -> Attendance:
     """Record that an attendee who had left a meeting is back."""
-    return _moved(number, "came_back", seat, by, now, fact={"at": (at or now).isoformat()}, act=act, key=key)
+    return _record_seat_event(
+        number, "came_back", seat, by, now, fact={"at": (at or now).isoformat()}, act=act, key=key
+    )

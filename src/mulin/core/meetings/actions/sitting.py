@@ -5,15 +5,15 @@ from __future__ import annotations
 from datetime import datetime
 from uuid import UUID
 
-from mulin.core.events import SittingChanged, publish
+from mulin.core.events import SittingChanged, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.meetings import rules
 from mulin.core.meetings.actions import eligibility
 from mulin.core.meetings.actions.transition import meeting_transaction
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 
-def take_chair(
+def record_meeting_chair(
     *,
     number: str,
     seat: UUID,
@@ -21,7 +21,7 @@ def take_chair(
     now: datetime,
     at: datetime | None = None,
     act: UUID | None = None,
-) -> rules.Meeting:
+) -> rules.MeetingState:
     """Record who chairs a meeting from now on."""
     with meeting_transaction(number, by=by, now=now, act=act) as held:
         if not held.is_replay:
@@ -29,7 +29,7 @@ def take_chair(
         return held.state
 
 
-def stand_aside(
+def record_attendee_recusal(
     *,
     number: str,
     seat: UUID,
@@ -38,7 +38,7 @@ def stand_aside(
     now: datetime,
     at: datetime | None = None,
     act: UUID | None = None,
-) -> rules.Meeting:
+) -> rules.MeetingState:
     """Record that an attendee has a personal interest in an agenda item and does not count in its votes."""
     with meeting_transaction(number, by=by, now=now, act=act) as held:
         if not held.is_replay:
@@ -46,33 +46,33 @@ def stand_aside(
         return held.state
 
 
-def open_session(
+def open_meeting_sitting(
     *, number: str, by: Viewer, now: datetime, at: datetime | None = None, act: UUID | None = None
-) -> rules.Meeting:
+) -> rules.MeetingState:
     """Open a meeting's sitting.
 
     A refusal names everything that the procedure misses: notice, agenda, attendance at a hearing.
     """
     with meeting_transaction(number, by=by, now=now, act=act) as held:
         if not held.is_replay:
-            eligibility.list_members(held)
+            eligibility.sync_ex_officio_roll(held)
             if held.state.procedure and held.state.procedure.supervisor_chairs:
-                eligibility.need_supervisor_in_chair(held.state, local_day(at or now))
+                eligibility.require_supervisor_in_chair(held.state, to_local_date(at or now))
             held.apply_entry("opened", {"at": (at or now).isoformat()})
             if held.state.broken:  # a going may have been written down after the break
-                publish(SittingChanged(number, now))
+                publish_event(SittingChanged(number, now))
         return held.state
 
 
-def break_off(
+def adjourn_without_quorum(
     *, number: str, by: Viewer, now: datetime, at: datetime | None = None, act: UUID | None = None
-) -> rules.Meeting:
+) -> rules.MeetingState:
     """End a sitting that lacks a quorum; `call_meeting` then sets the next one, with the same agenda."""
     moment = at or now
     with meeting_transaction(number, by=by, now=now, act=act) as held:
         if not held.is_replay:
-            head = rules.quorum_at(held.state.procedure or rules.PLAIN, held.state, moment)
+            head = rules.compute_headcount_at(held.state.procedure or rules.NO_PROCEDURE, held.state, moment)
             fact = {"at": moment.isoformat(), "entitled": head.entitled, "present": head.counted}
             held.apply_entry("broken_off", fact)
-            publish(SittingChanged(number, now))
+            publish_event(SittingChanged(number, now))
         return held.state

@@ -12,14 +12,14 @@ from typing import Any
 
 from mulin.core.gate import Viewer
 from mulin.core.meetings import rules
-from mulin.core.meetings.actions.informing import inform
+from mulin.core.meetings.actions.informing import notify_meeting_changes
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.projection import project, project_rows
-from mulin.core.places.permission import need_at
-from mulin.core.records.locking import locked_or_404
+from mulin.core.meetings.projection import save_meeting_state, update_meeting_child_rows
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Thread
 from mulin.core.records.transaction import FoldedTransaction, action_transaction
-from mulin.core.records.writing import Line, Writer
+from mulin.core.records.writing import EntryData, RegisterWriter
 from mulin.core.registry import DeprecatedList, Registry
 
 _guards: Registry[str, Callable[[Meeting, Viewer], None]] = Registry()
@@ -34,14 +34,14 @@ guards = DeprecatedList(register_guard)
 
 
 @dataclass
-class MeetingTransaction(FoldedTransaction[rules.Meeting]):
+class MeetingTransaction(FoldedTransaction[rules.MeetingState]):
     """A locked meeting with its state; `lines` are the folded entries and those written since.
 
     An action that finds nothing to do may set `is_unchanged`, which spares saving the meeting's columns.
     """
 
     meeting: Meeting
-    lines: list[Line] = field(default_factory=list)
+    lines: list[EntryData] = field(default_factory=list)
     is_unchanged: bool = False
 
     @property
@@ -49,63 +49,63 @@ class MeetingTransaction(FoldedTransaction[rules.Meeting]):
         """Return the meeting's thread."""
         return self.meeting.thread
 
-    def check_entry(self, entry: Line) -> rules.Meeting:
+    def check_entry(self, entry: EntryData) -> rules.MeetingState:
         """Apply the meeting's rules."""
-        return rules.step(self.state, entry)
+        return rules.apply_meeting_entry(self.state, entry)
 
-    def project_entry(self, entry: Line, before: rules.Meeting, /) -> None:
+    def project_entry(self, entry: EntryData, before: rules.MeetingState, /) -> None:
         """Update the rows that depend on the meeting, such as its agenda and attendance."""
         self.lines.append(entry)
-        project_rows(self.meeting, before, self.state)
+        update_meeting_child_rows(self.meeting, before, self.state)
 
 
 @dataclass
-class _Kept:
-    """The state that one action inside `keeping` leaves for the next; `stored` counts entries written before."""
+class _MeetingBatch:
+    """The state that one action inside `batch_meeting_actions` leaves for the next; `stored` counts entries written before."""
 
     number: str
     stored: int
     last: MeetingTransaction | None = None
 
-    def reuse_transition(self, writer: Writer) -> MeetingTransaction | None:
+    def reuse_transition(self, writer: RegisterWriter) -> MeetingTransaction | None:
         """Return the last action's state, or None if that action is still running or the entries have changed."""
         last, self.last = self.last, None
-        if last is None or last.lines[self.stored :] != _pending(writer, last.meeting):
+        if last is None or last.lines[self.stored :] != _list_pending_entries(writer, last.meeting):
             return None
         return MeetingTransaction(writer, last.state, last.meeting, lines=last.lines)
 
 
-_kept: ContextVar[_Kept | None] = ContextVar("mulin_kept_meeting", default=None)
+_current_batch: ContextVar[_MeetingBatch | None] = ContextVar("mulin_kept_meeting", default=None)
 
 
-def _pending(writer: Writer, meeting: Meeting) -> list[Line]:
+def _list_pending_entries(writer: RegisterWriter, meeting: Meeting) -> list[EntryData]:
     return [line for thread, line in writer.pending if thread.pk == meeting.thread_id]
 
 
-def _kept_as(number: str) -> _Kept | None:
-    kept = _kept.get()
+def _find_batch_for_meeting(number: str) -> _MeetingBatch | None:
+    kept = _current_batch.get()
     return kept if kept is not None and kept.number == number else None
 
 
-def _lock_meeting(writer: Writer, number: str) -> MeetingTransaction:
-    kept = _kept_as(number)
+def _lock_meeting(writer: RegisterWriter, number: str) -> MeetingTransaction:
+    kept = _find_batch_for_meeting(number)
     if kept is not None and (held := kept.reuse_transition(writer)) is not None:
         return held
-    meeting = locked_or_404(Meeting, "thread", "convenor", "place", thread__number=number)
+    meeting = lock_row_or_404(Meeting, "thread", "convenor", "place", thread__number=number)
     lines = writer.list_thread_entries(meeting.thread)
-    state = rules.fold(lines)
+    state = rules.fold_meeting_entries(lines)
     assert state is not None  # noqa: S101  the row exists only behind its first entry
     return MeetingTransaction(writer, state, meeting, lines=lines)
 
 
-def token_of(act: uuid.UUID) -> str:
+def format_action_token(act: uuid.UUID) -> str:
     """Return the idempotency token of an action sent by a device."""
     return f"act:{act}"
 
 
-def begin(writer: Writer, thread: Thread, payload: dict[str, Any]) -> rules.Meeting:
+def write_first_meeting_entry(writer: RegisterWriter, thread: Thread, payload: dict[str, Any]) -> rules.MeetingState:
     """Check and write a meeting's first entry, before its row exists, and return the state."""
-    state = rules.step(None, writer.build_entry("wanted", payload))
+    state = rules.apply_meeting_entry(None, writer.build_entry("wanted", payload))
     writer.add_entry(thread, "wanted", payload)
     return state
 
@@ -127,47 +127,47 @@ def meeting_transaction(
     """
 
     def authorize(held: MeetingTransaction) -> None:
-        need_at(by, "meeting.call", held.meeting.place_path)
+        require_permission_at(by, "meeting.call", held.meeting.place_path)
         if any(item.about for item in held.state.items.values()):
             for guard in _guards.values():
                 guard(held.meeting, by)
 
-    kept = _kept_as(number)
+    kept = _find_batch_for_meeting(number)
     with action_transaction(
         lambda writer: _lock_meeting(writer, number),
         authorize if check_permission else None,
         by=by,
         now=now,
-        key=token_of(act) if act else key,
+        key=format_action_token(act) if act else key,
         default_result=number,
         savepoint=kept is None,
     ) as held:
         before = held.state
         yield held
         if not (held.is_replay or held.is_unchanged):
-            project(held.writer, held.meeting, held.state)
-            inform(held.meeting, before, held.state, now)
+            save_meeting_state(held.writer, held.meeting, held.state)
+            notify_meeting_changes(held.meeting, before, held.state, now)
     if kept is not None:
         kept.last = held
 
 
 @contextmanager
-def keeping(number: str, *, by: Viewer, now: datetime) -> Iterator[MeetingTransaction]:
+def batch_meeting_actions(number: str, *, by: Viewer, now: datetime) -> Iterator[MeetingTransaction]:
     """Run several actions on one meeting atomically, locking and folding it only once.
 
     Catch refusals outside the block. Yields the meeting's initial state, for reading only.
     """
-    outer = _kept_as(number)
+    outer = _find_batch_for_meeting(number)
     with action_transaction(
         lambda writer: _lock_meeting(writer, number),
-        lambda held: need_at(by, "meeting.call", held.meeting.place_path),
+        lambda held: require_permission_at(by, "meeting.call", held.meeting.place_path),
         by=by,
         now=now,
         savepoint=outer is None,
     ) as held:
-        kept = outer or _Kept(number, len(held.lines) - len(_pending(held.writer, held.meeting)))
-        kept.last, token = held, _kept.set(kept)
+        kept = outer or _MeetingBatch(number, len(held.lines) - len(_list_pending_entries(held.writer, held.meeting)))
+        kept.last, token = held, _current_batch.set(kept)
         try:
             yield held
         finally:
-            _kept.reset(token)
+            _current_batch.reset(token)

@@ -10,30 +10,30 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.fields import AreaField, MomentField, TokenForm, WholeField
+from mulin.core.fields import AreaField, MomentField, TokenForm, WholeNumberField
 from mulin.core.groups.models import Group, Office
-from mulin.core.meetings.actions.convening import Particulars
+from mulin.core.meetings.actions.convening import CallDetails
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.rooms import LONGEST_HOURS
-from mulin.core.meetings.rules import PLAIN, Procedure
-from mulin.core.meetings.rules.limits import notice_binds
-from mulin.core.places.choosing import WithPlaces
+from mulin.core.meetings.rules import NO_PROCEDURE, Procedure
+from mulin.core.meetings.rules.limits import is_notice_period_statutory
+from mulin.core.places.choosing import PlaceChoicesMixin
 from mulin.core.places.models import Kind, Place
 
-FREE = "free:"  # before a kind of meeting that follows no procedure
+NO_PROCEDURE_PREFIX = "free:"  # before a kind of meeting that follows no procedure
 
 
-def office_name(office: Office) -> str:
+def format_office_choice(office: Office) -> str:
     """Return an office's choice label: organisation, title and holder's name."""
     return f"{office.group.title} {gettext(office.title)} {office.holder_name}"
 
 
-def _part_name(place: Place) -> str:
+def _format_subarea_choice(place: Place) -> str:
     """Return a place's choice label, with the compound for a building: two may each have a building 1."""
     return f"{place.parent.title} {place.title}" if place.parent and place.kind == Kind.BUILDING else str(place.title)
 
 
-class WayField(forms.ChoiceField):
+class ProcedureChoiceField(forms.ChoiceField):
     """A choice of the procedure a meeting follows, or of its kind when it follows none."""
 
     def __init__(self) -> None:
@@ -43,16 +43,19 @@ class WayField(forms.ChoiceField):
         """Fill the choices with the given procedures and the kinds of meeting that need none."""
         self.choices = [
             (_("按规程召开"), [(one.code, one.name) for one in procedures if not one.steps]),
-            (_("不按规程召开，不表决"), [(FREE + code, name) for code, name in Meeting.Kind.choices[:4]]),
+            (
+                _("不按规程召开，不表决"),
+                [(NO_PROCEDURE_PREFIX + code, name) for code, name in Meeting.Kind.choices[:4]],
+            ),
         ]
 
 
-def way_of(meeting: Meeting) -> str:
-    """Return the `WayField` value that corresponds to a meeting."""
-    return meeting.procedure.partition("@")[0] or FREE + meeting.kind
+def get_procedure_choice(meeting: Meeting) -> str:
+    """Return the `ProcedureChoiceField` value that corresponds to a meeting."""
+    return meeting.procedure.partition("@")[0] or NO_PROCEDURE_PREFIX + meeting.kind
 
 
-class WayForm(TokenForm):
+class ProcedureChoiceForm(TokenForm):
     """Base form for choosing a meeting's rules; its cleaned data has `procedure` and `kind`."""
 
     def __init__(self, *args: Any, procedures: Iterable[Procedure], **kwargs: Any) -> None:
@@ -63,22 +66,22 @@ class WayForm(TokenForm):
         """Split the chosen value into `procedure` and `kind`."""
         data = super().clean() or {}
         way = data.pop("way", "")
-        free = way.startswith(FREE)
-        return data | {"procedure": "" if free else way, "kind": way.removeprefix(FREE) if free else ""}
+        free = way.startswith(NO_PROCEDURE_PREFIX)
+        return data | {"procedure": "" if free else way, "kind": way.removeprefix(NO_PROCEDURE_PREFIX) if free else ""}
 
 
-class NewMeetingForm(WithPlaces, WayForm):
+class NewMeetingForm(PlaceChoicesMixin, ProcedureChoiceForm):
     """Form for creating a meeting that no matter requested."""
 
-    way = WayField()
+    way = ProcedureChoiceField()
     title = forms.CharField(label=_("会议名称"), max_length=120)
     place = forms.ModelChoiceField(label=_("所属社区"), queryset=Place.objects.none(), empty_label=_("请选一个"))
 
 
-class CallForm(WayForm):
+class CallMeetingForm(ProcedureChoiceForm):
     """Form for a meeting's time, room, convenor, number of voters and notice text."""
 
-    way = WayField()
+    way = ProcedureChoiceField()
     title = forms.CharField(label=_("会议名称"), max_length=120)
     starts_at = MomentField(label=_("会议时间"), planned=True)
     room = forms.CharField(
@@ -87,11 +90,11 @@ class CallForm(WayForm):
         widget=forms.TextInput(attrs={"list": "rooms"}),
         help_text=_("填写地图上的场地名称，即可预留该场地"),
     )
-    hours = WholeField(label=_("场地使用时长（小时）"), required=False, min_value=1, max_value=LONGEST_HOURS)
+    hours = WholeNumberField(label=_("场地使用时长（小时）"), required=False, min_value=1, max_value=LONGEST_HOURS)
     convenor = forms.ModelChoiceField(
         label=_("召集单位"), queryset=Group.objects.none(), required=False, empty_label=_("没有写明")
     )
-    entitled = WholeField(
+    entitled = WholeNumberField(
         label=_("应到人数"),
         required=False,
         min_value=0,
@@ -105,7 +108,7 @@ class CallForm(WayForm):
         empty_label=_("请选一个"),
     )
     area = AreaField(label=_("全体业主的专有部分面积（平方米）"), required=True)
-    women = WholeField(label=_("妇女代表人数"), required=False, min_value=0, max_value=2000)
+    women = WholeNumberField(label=_("妇女代表人数"), required=False, min_value=0, max_value=2000)
     urgent = forms.CharField(
         label=_("临时通知的原因"),
         required=False,
@@ -128,23 +131,23 @@ class CallForm(WayForm):
         super().__init__(*args, procedures=procedures, **kwargs)
         self.fields["convenor"].queryset = groups  # type: ignore[attr-defined]
         self.fields["part"].queryset = parts.select_related("parent")  # type: ignore[attr-defined]
-        self.fields["part"].label_from_instance = _part_name  # type: ignore[attr-defined]
-        self.chosen = next((one for one in procedures if one.code == self["way"].value()), PLAIN)
+        self.fields["part"].label_from_instance = _format_subarea_choice  # type: ignore[attr-defined]
+        self.chosen = next((one for one in procedures if one.code == self["way"].value()), NO_PROCEDURE)
         asked = {"part": "of_part", "area": "by_area", "women": "women_share", "urgent": "short_notice"}
         for name, fact in asked.items():
             if not getattr(self.chosen, fact):
                 del self.fields[name]
-        if not notice_binds(self.chosen):
+        if not is_notice_period_statutory(self.chosen):
             del self.fields["posted"]
 
     def clean(self) -> dict[str, Any]:
         """Collect the fields that only some procedures need into `particulars`."""
         data = super().clean()
         given = {name: value for name in ("part", "area", "women", "urgent") if (value := data.pop(name, None))}
-        return data | {"particulars": Particulars(**given)}
+        return data | {"particulars": CallDetails(**given)}
 
 
-class ItemForm(TokenForm):
+class AgendaItemForm(TokenForm):
     """Form for adding or editing an agenda item."""
 
     title = forms.CharField(label=_("议题"), max_length=120)
@@ -169,13 +172,13 @@ class ItemForm(TokenForm):
             del self.fields["purpose"]
 
 
-class StrikeForm(TokenForm):
+class RemoveAgendaItemForm(TokenForm):
     """Form for the public reason why an item is removed from the agenda."""
 
     reason = forms.CharField(label=_("删除原因（公开）"), max_length=200)
 
 
-class CancelForm(TokenForm):
+class CancelMeetingForm(TokenForm):
     """Form for the public reason why a meeting is cancelled."""
 
     reason = forms.CharField(label=_("取消原因（公开）"), max_length=2000, widget=forms.Textarea(attrs={"rows": 2}))

@@ -12,12 +12,12 @@ from django.utils.translation import ngettext
 
 from mulin.core.fields import MomentField, TokenForm
 from mulin.core.groups.models import Group, Office
-from mulin.core.meetings.forms.calling import office_name
+from mulin.core.meetings.forms.calling import format_office_choice
 from mulin.core.meetings.models import Answer, Capacity
 from mulin.core.people.models import Person
 
 
-class EnlistForm(TokenForm):
+class AddToRollForm(TokenForm):
     """Form for adding to a meeting's roll: residents found by search, typed names or a group's members."""
 
     people = forms.MultipleChoiceField(
@@ -88,7 +88,7 @@ class PublishNameForm(forms.Form):
         return bool(self.cleaned_data["named"])
 
 
-class InviteForm(TokenForm):
+class MeetingInvitationForm(TokenForm):
     """Form for inviting an office holder or a unit to a meeting."""
 
     office = forms.ModelChoiceField(
@@ -109,11 +109,11 @@ class InviteForm(TokenForm):
     def __init__(self, *args: Any, offices: QuerySet[Office], units: QuerySet[Group], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.fields["office"].queryset = offices  # type: ignore[attr-defined]
-        self.fields["office"].label_from_instance = office_name  # type: ignore[attr-defined]
+        self.fields["office"].label_from_instance = format_office_choice  # type: ignore[attr-defined]
         self.fields["unit"].queryset = units  # type: ignore[attr-defined]
 
 
-class AnswerForm(TokenForm):
+class InvitationAnswerForm(TokenForm):
     """Form for the answer to a meeting invitation."""
 
     answer = forms.ChoiceField(label=_("是否参会"), choices=Answer.choices, widget=forms.RadioSelect)
@@ -122,7 +122,7 @@ class AnswerForm(TokenForm):
     )
 
 
-class PostedForm(TokenForm):
+class NoticePostedForm(TokenForm):
     """Form for recording when and where a meeting's notice was posted."""
 
     posted_at = MomentField(label=_("张贴时间"))

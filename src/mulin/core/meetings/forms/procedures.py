@@ -7,7 +7,7 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.fields import DayField, WholeField
+from mulin.core.fields import DayField, WholeNumberField
 from mulin.core.meetings import kinds
 from mulin.core.meetings.rules import Share
 
@@ -40,7 +40,7 @@ class ShareField(forms.ChoiceField):
         return SHARES[super().clean(value)][1]
 
 
-class _Count(WholeField):
+class _CountField(WholeNumberField):
     """A non-negative integer field in which zero means none."""
 
     def __init__(self, *, most: int = 366, **kwargs: Any) -> None:
@@ -53,17 +53,17 @@ class ProcedureForm(forms.Form):
     Choices that the procedure lacks are omitted. An app's rules supply their own fields.
     """
 
-    notice_days = _Count(label=_("通知提前几天贴出"))
-    material_days = _Count(label=_("材料提前几天送到"))
-    representatives_least = _Count(label=_("代表至少几名"), most=1000)
+    notice_days = _CountField(label=_("通知提前几天贴出"))
+    material_days = _CountField(label=_("材料提前几天送到"))
+    representatives_least = _CountField(label=_("代表至少几名"), most=1000)
     affected_share = ShareField(label=_("代表里牵涉到的人"))
     quorum = ShareField(label=_("应到的人到多少才算数"))
     majority = ShareField(label=_("多少人赞成算通过"))
-    speech_seconds = _Count(label=_("每次发言几秒"), most=3600)
-    speeches_each = _Count(label=_("每人最多说几次"), most=20)
-    proxies = _Count(label=_("一个人最多代几位"), most=3)
-    summary_days = _Count(label=_("散会后几天内公布纪要"))
-    posting_days = _Count(label=_("决议公示几天"))
+    speech_seconds = _CountField(label=_("每次发言几秒"), most=3600)
+    speeches_each = _CountField(label=_("每人最多说几次"), most=20)
+    proxies = _CountField(label=_("一个人最多代几位"), most=3)
+    summary_days = _CountField(label=_("散会后几天内公布纪要"))
+    posting_days = _CountField(label=_("决议公示几天"))
     representatives_share = ShareField(label=_("组成人员里的代表"))
     women_share = ShareField(label=_("组成人员里的妇女代表"))
     demand_share = ShareField(label=_("多少人提议就要开"))
@@ -80,7 +80,7 @@ class ProcedureForm(forms.Form):
 
     def __init__(self, *args: Any, procedure: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        if own := kinds.of(procedure.code).fields:
+        if own := kinds.get_rule_kind(procedure.code).fields:
             self.fields = own(procedure) | {name: self.fields[name] for name in ("starts_on", "source")}
         for name in self.fields.keys() - {"starts_on", "source"}:
             self.fields[name].initial = getattr(procedure, name)

@@ -1,38 +1,52 @@
 """Queries about meetings. Reads never open a transaction."""
 
-from mulin.core.meetings.queries.course import course
+from mulin.core.meetings.queries.course import list_related_meetings
 from mulin.core.meetings.queries.listing import (
-    OVER,
-    attendance,
-    meetings,
-    offices,
-    threads,
-    who_may_come,
+    HELD_STATES,
+    get_visible_threads_by_number,
+    list_meeting_attendance,
+    list_offices_for_meeting,
+    list_visible_meetings,
+    search_possible_attendees,
 )
-from mulin.core.meetings.queries.preparing import Plan, earliest, last_roll, left_out, plan
-from mulin.core.meetings.queries.procedures import procedure_on, procedures
-from mulin.core.meetings.queries.standing import Asked, findings, headcount, invitations, needed, roll, state
+from mulin.core.meetings.queries.preparing import (
+    MeetingProgress,
+    build_meeting_progress,
+    compute_earliest_meeting_day,
+    describe_roll_shortfall,
+    list_previous_roll,
+)
+from mulin.core.meetings.queries.procedures import get_procedure_in_force, list_procedures_in_force
+from mulin.core.meetings.queries.standing import (
+    InviteeRow,
+    compute_meeting_headcount,
+    list_meeting_invitees,
+    list_procedure_violations,
+    list_uninvited_responsible_units,
+    list_visible_roll,
+    load_meeting_state,
+)
 
 __all__ = [
-    "OVER",
-    "Asked",
-    "Plan",
-    "attendance",
-    "course",
-    "earliest",
-    "findings",
-    "headcount",
-    "invitations",
-    "last_roll",
-    "left_out",
-    "meetings",
-    "needed",
-    "offices",
-    "plan",
-    "procedure_on",
-    "procedures",
-    "roll",
-    "state",
-    "threads",
-    "who_may_come",
+    "HELD_STATES",
+    "InviteeRow",
+    "MeetingProgress",
+    "build_meeting_progress",
+    "compute_earliest_meeting_day",
+    "compute_meeting_headcount",
+    "describe_roll_shortfall",
+    "get_procedure_in_force",
+    "get_visible_threads_by_number",
+    "list_meeting_attendance",
+    "list_meeting_invitees",
+    "list_offices_for_meeting",
+    "list_previous_roll",
+    "list_procedure_violations",
+    "list_procedures_in_force",
+    "list_related_meetings",
+    "list_uninvited_responsible_units",
+    "list_visible_meetings",
+    "list_visible_roll",
+    "load_meeting_state",
+    "search_possible_attendees",
 ]

@@ -15,16 +15,16 @@ from mulin.core import gate
 from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.registry import Registry
 
-Posting = Callable[[Collection[str]], Subquery]
-_postings: Registry[str, Posting] = Registry()
+PostingSubquery = Callable[[Collection[str]], Subquery]
+_postings: Registry[str, PostingSubquery] = Registry()
 
 
-def register(name: str, posting: Posting) -> None:
+def register(name: str, posting: PostingSubquery) -> None:
     """Register an app's subquery for the last day on which a meeting has something posted about given numbers."""
     _postings.add(name, posting)
 
 
-def about(numbers: Collection[str], *, today: date) -> list[Meeting]:
+def list_announced_meetings(numbers: Collection[str], *, today: date) -> list[Meeting]:
     """List, in one query, the called meetings and those with a posted resolution about register numbers.
 
     `posted_until` is None on meetings that are still to be held.
@@ -33,7 +33,7 @@ def about(numbers: Collection[str], *, today: date) -> list[Meeting]:
     rows = Meeting.objects.annotate(posted_until=Coalesce(*days, Value(None), output_field=DateField()))
     called = Q(state=Meeting.State.NOTICED, pk__in=AgendaItem.objects.filter(about__in=numbers).values("meeting"))
     called &= Q(starts_at__date__gte=today)
-    found = gate.visible(rows.filter(called | Q(posted_until__isnull=False)), gate.PASSER_BY, "list")
+    found = gate.filter_visible(rows.filter(called | Q(posted_until__isnull=False)), gate.ANONYMOUS, "list")
     return list(
         found.select_related("thread").only("title", "starts_at", "room", "thread__number").order_by("starts_at", "pk")
     )

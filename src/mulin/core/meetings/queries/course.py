@@ -15,7 +15,7 @@ from mulin.core.gate import Viewer
 from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.registry import Registry
 
-MOST = 20
+MAX_MEETINGS = 20
 _conditions: Registry[object, Callable[[Collection[str]], Q]] = Registry()
 
 
@@ -24,11 +24,11 @@ def register(condition: Callable[[Collection[str]], Q]) -> None:
     _conditions.add(condition, condition)
 
 
-def course(numbers: Collection[str], viewer: Viewer, *, also: Q | None = None) -> list[Meeting]:
+def list_related_meetings(numbers: Collection[str], viewer: Viewer, *, also: Q | None = None) -> list[Meeting]:
     """List the meetings related to any of the register numbers, by date; `also` is a filter for further ones."""
     wanted = [number for number in numbers if number]
     here = Q(pk__in=AgendaItem.objects.filter(about__in=wanted).values("meeting"))
     for condition in _conditions.values():
         here |= condition(wanted)
-    rows = gate.visible(Meeting.objects.filter(here | also if also else here), viewer, "list")
-    return list(rows.select_related("thread").order_by(F("starts_at").asc(nulls_last=True), "pk")[:MOST])
+    rows = gate.filter_visible(Meeting.objects.filter(here | also if also else here), viewer, "list")
+    return list(rows.select_related("thread").order_by(F("starts_at").asc(nulls_last=True), "pk")[:MAX_MEETINGS])

@@ -7,18 +7,18 @@ from datetime import date
 from django.db.models import Count, Q, QuerySet
 
 from mulin.core.meetings.rules.statutory import ADULT
-from mulin.core.people.ages import surely_under
+from mulin.core.people.ages import build_under_age_filter
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
 
 
-def adults(path: str, day: date) -> QuerySet[Person]:
+def list_adult_residents(path: str, day: date) -> QuerySet[Person]:
     """Return a place's residents who are not known to be minors; for counting only, as it bypasses the gate."""
     rows = Person.objects.filter(Q(left_on=None) | Q(left_on__gt=day), place_path__startswith=path)
-    return rows.exclude(surely_under(ADULT, day))
+    return rows.exclude(build_under_age_filter(ADULT, day))
 
 
-def electorate(path: str, day: date) -> dict[str, int]:
+def count_electorate(path: str, day: date) -> dict[str, int]:
     """Count the adults registered at a place and the flats they live in."""
     doors = Count("place", distinct=True, filter=Q(place__kind=Kind.DOOR))
-    return adults(path, day).aggregate(adults=Count("pk"), households=doors)
+    return list_adult_residents(path, day).aggregate(adults=Count("pk"), households=doors)

@@ -10,44 +10,44 @@ from django.db.models import F, QuerySet
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Office
-from mulin.core.groups.queries import offices_near
+from mulin.core.groups.queries import list_local_offices
 from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.people.models import Person
-from mulin.core.people.queries import search as search_people
-from mulin.core.records.days import local_day
+from mulin.core.people.queries import search_people
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 
-OVER = frozenset({Meeting.State.HELD, Meeting.State.MINUTES, Meeting.State.CONFIRMED})
+HELD_STATES = frozenset({Meeting.State.HELD, Meeting.State.MINUTES, Meeting.State.CONFIRMED})
 
 
-def meetings(viewer: Viewer, *, state: str = "", within: str = "") -> QuerySet[Meeting]:
+def list_visible_meetings(viewer: Viewer, *, state: str = "", within: str = "") -> QuerySet[Meeting]:
     """List the meetings a viewer may see: undated ones first, then by start time, latest first."""
-    rows = gate.visible(Meeting.objects.filter(place_path__startswith=within), viewer, "list")
+    rows = gate.filter_visible(Meeting.objects.filter(place_path__startswith=within), viewer, "list")
     if state:
         rows = rows.filter(state=state)
     return rows.select_related("thread", "place", "convenor").order_by(F("starts_at").desc(nulls_first=True), "-pk")
 
 
-def attendance(meeting: Meeting, viewer: Viewer) -> QuerySet[Attendance]:
+def list_meeting_attendance(meeting: Meeting, viewer: Viewer) -> QuerySet[Attendance]:
     """List a meeting's attendance rows, which only its organisers may read."""
-    rows = gate.visible(Attendance.objects.filter(meeting=meeting), viewer, "read")
+    rows = gate.filter_visible(Attendance.objects.filter(meeting=meeting), viewer, "read")
     return rows.select_related("person__place", "office__group").order_by("-pk")
 
 
-def threads(numbers: Iterable[str], viewer: Viewer) -> dict[str, Thread]:
+def get_visible_threads_by_number(numbers: Iterable[str], viewer: Viewer) -> dict[str, Thread]:
     """Return the threads with the given register numbers that the viewer may read, keyed by number."""
     wanted = [number for number in numbers if number]
-    rows = gate.visible(Thread.objects.filter(number__in=wanted), viewer, "read") if wanted else ()
+    rows = gate.filter_visible(Thread.objects.filter(number__in=wanted), viewer, "read") if wanted else ()
     return {thread.number: thread for thread in rows}
 
 
-def who_may_come(text: str, meeting: Meeting, viewer: Viewer) -> list[Person]:
+def search_possible_attendees(text: str, meeting: Meeting, viewer: Viewer) -> list[Person]:
     """Search the residents of a meeting's place by name or flat, for signing them in."""
     if not text.strip():
         return []
     return list(search_people(text, viewer=viewer, within=meeting.place_path)[:10])
 
 
-def offices(meeting: Meeting, now: datetime) -> QuerySet[Office]:
+def list_offices_for_meeting(meeting: Meeting, now: datetime) -> QuerySet[Office]:
     """List the offices whose holders may be signed in to a meeting by name."""
-    return offices_near(meeting.place_path, local_day(meeting.starts_at or now))
+    return list_local_offices(meeting.place_path, to_local_date(meeting.starts_at or now))

@@ -8,40 +8,40 @@ from functools import cached_property
 
 from django.utils.translation import gettext as _
 
-from mulin.core.groups.models import Kind
-from mulin.core.groups.serving import serving
-from mulin.core.language import short_day
+from mulin.core.groups.models import GroupKind
+from mulin.core.groups.serving import list_serving_members
+from mulin.core.language import format_short_date
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Capacity, Listed, Meeting
-from mulin.core.meetings.queries.electorate import electorate
-from mulin.core.meetings.queries.standing import findings
-from mulin.core.meetings.queries.standing import state as state_of
-from mulin.core.meetings.rules import Finding, Phase, Procedure
-from mulin.core.meetings.rules.composition import against_list
-from mulin.core.meetings.rules.powers import SUBJECTS, against_voting, subject_of
+from mulin.core.meetings.queries.electorate import count_electorate
+from mulin.core.meetings.queries.standing import list_procedure_violations
+from mulin.core.meetings.queries.standing import load_meeting_state as state_of
+from mulin.core.meetings.rules import MeetingPhase, Procedure, ProcedureViolation
+from mulin.core.meetings.rules.composition import list_roll_violations
+from mulin.core.meetings.rules.powers import SUBJECTS, get_item_subject, list_obstacles_to_vote
 from mulin.core.meetings.rules.procedure import ELIGIBLE
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 
 STEPS = ("call", "agenda", "roll", "posted", "room", "minutes")
 
 
 @dataclass(frozen=True)
-class Plan:
+class MeetingProgress:
     """A meeting's progress: `step` is the next step (empty when all are done), `against` its obstacles."""
 
-    state: rules.Meeting
+    state: rules.MeetingState
     step: str
-    against: tuple[Finding, ...]
+    against: tuple[ProcedureViolation, ...]
     post_by: date | None
     steps: tuple[tuple[str, str, str], ...]
 
     @property
     def entitled(self) -> int:
         """Return the number of people entitled to vote."""
-        return rules.entitled(self.state)
+        return rules.count_entitled_voters(self.state)
 
     @property
-    def subjects(self) -> list[tuple[int, rules.Item, str, list[str]]]:
+    def subjects(self) -> list[tuple[int, rules.AgendaItemState, str, list[str]]]:
         """List each agenda item still to be voted on, with its subject and any reasons that bar a vote."""
         procedure, starts_at = self.state.procedure, self.state.starts_at
         if procedure is None or not procedure.powers or starts_at is None:
@@ -50,8 +50,8 @@ class Plan:
             (
                 order,
                 item,
-                str(SUBJECTS[subject_of(procedure, item)]),
-                list(against_voting(procedure, item, local_day(starts_at))),
+                str(SUBJECTS[get_item_subject(procedure, item)]),
+                list(list_obstacles_to_vote(procedure, item, to_local_date(starts_at))),
             )
             for order, item in self.state.items.items()
             if not item.disposition and item.purpose not in ("inform", "hear")
@@ -60,76 +60,76 @@ class Plan:
     @cached_property
     def left_out(self) -> str:
         """Return the warning that the meeting's roll is too short, if it is."""
-        return left_out(self.state)
+        return describe_roll_shortfall(self.state)
 
     @property
     def wants_roll(self) -> bool:
         """Return whether the meeting's procedure needs a roll of entitled people."""
-        return wants_roll(self.state.procedure)
+        return is_roll_needed(self.state.procedure)
 
 
-def left_out(state: rules.Meeting) -> str:
+def describe_roll_shortfall(state: rules.MeetingState) -> str:
     """Return a warning when a meeting counts fewer voters than the resident records show.
 
     It does not block the meeting: the records can be outdated.
     """
-    entitled, procedure = rules.entitled(state), state.procedure or rules.PLAIN
+    entitled, procedure = rules.count_entitled_voters(state), state.procedure or rules.NO_PROCEDURE
     if state.starts_at is None or not entitled or not procedure.edition:
         return ""
-    day, have, known = local_day(state.starts_at), entitled, 0
+    day, have, known = to_local_date(state.starts_at), entitled, 0
     if procedure.eligible == "delegates":
-        known = len(serving(Kind.DELEGATES, state.place, day))
+        known = len(list_serving_members(GroupKind.DELEGATES, state.place, day))
         have = sum(line.capacity == Capacity.REPRESENTATIVE for line in state.roll.values())
     elif counted := {"residents": "adults", "households": "households"}.get(procedure.eligible):
-        known = electorate(state.part or state.place, day)[counted]
+        known = count_electorate(state.part or state.place, day)[counted]
     said = _("按居民登记应到 %(known)s，这里只算了 %(have)s。漏了人，法定人数就算少了，请核对。")
     return said % {"known": known, "have": have} if 0 < have < known else ""
 
 
-def wants_roll(procedure: Procedure | None) -> bool:
+def is_roll_needed(procedure: Procedure | None) -> bool:
     """Return whether a procedure restricts voting to certain people."""
     return procedure is not None and bool(ELIGIBLE[procedure.eligible])
 
 
-_AFTER = {
-    Phase.WANTED: "call",
-    Phase.INQUORATE: "call",
-    Phase.OPEN: "room",
-    Phase.HELD: "minutes",
-    Phase.MINUTES: "minutes",
-    Phase.CONFIRMED: "",
-    Phase.CANCELLED: "",
+_NEXT_STEP_BY_PHASE = {
+    MeetingPhase.WANTED: "call",
+    MeetingPhase.INQUORATE: "call",
+    MeetingPhase.OPEN: "room",
+    MeetingPhase.HELD: "minutes",
+    MeetingPhase.MINUTES: "minutes",
+    MeetingPhase.CONFIRMED: "",
+    MeetingPhase.CANCELLED: "",
 }
 
 
-def _next(state: rules.Meeting) -> str:
-    if state.phase is Phase.HELD and state.procedure is None:
+def _get_next_preparation_step(state: rules.MeetingState) -> str:
+    if state.phase is MeetingPhase.HELD and state.procedure is None:
         return ""  # its minutes were written when it ended
-    if state.phase in _AFTER:
-        return _AFTER[state.phase]
+    if state.phase in _NEXT_STEP_BY_PHASE:
+        return _NEXT_STEP_BY_PHASE[state.phase]
     if not state.items:
         return "agenda"
-    procedure = state.procedure or rules.PLAIN
-    nobody = (procedure.quorum or procedure.representatives_least) and not rules.entitled(state)
-    if nobody or any(against_list(procedure, state)):
+    procedure = state.procedure or rules.NO_PROCEDURE
+    nobody = (procedure.quorum or procedure.representatives_least) and not rules.count_entitled_voters(state)
+    if nobody or any(list_roll_violations(procedure, state)):
         return "roll"
     return "room" if state.notices or not procedure.notice_days else "posted"
 
 
-def plan(meeting: Meeting, *, now: datetime) -> Plan:
+def build_meeting_progress(meeting: Meeting, *, now: datetime) -> MeetingProgress:
     """Build a meeting's progress, next step and obstacles from its entries."""
     state = state_of(meeting)
-    step, procedure = _next(state), state.procedure or rules.PLAIN
+    step, procedure = _get_next_preparation_step(state), state.procedure or rules.NO_PROCEDURE
     act = {
         "roll": "notice",
         "posted": "notice",
         "room": "open",
         "minutes": "confirm" if state.minutes else "post_minutes",
     }.get(step)
-    found = findings(state, act, now) if act and state.phase is not Phase.OPEN else ()
+    found = list_procedure_violations(state, act, now) if act and state.phase is not MeetingPhase.OPEN else ()
     against = tuple(one for one in found if one.code not in {"quorum", "chair"})  # the room says who is there
     post_by = (
-        local_day(state.starts_at) - timedelta(days=procedure.notice_days)
+        to_local_date(state.starts_at) - timedelta(days=procedure.notice_days)
         if state.starts_at and procedure.notice_days and not state.urgent
         else None
     )
@@ -146,25 +146,25 @@ def plan(meeting: Meeting, *, now: datetime) -> Plan:
         "room": state.starts_at,
         "minutes": state.minutes.posted_at if state.minutes else None,
     }
-    days = {code: short_day(local_day(moment)) for code, moment in moments.items() if moment}
-    asked = {"roll": wants_roll(procedure), "posted": bool(procedure.notice_days or state.notices)}
+    days = {code: format_short_date(to_local_date(moment)) for code, moment in moments.items() if moment}
+    asked = {"roll": is_roll_needed(procedure), "posted": bool(procedure.notice_days or state.notices)}
     order = [code for code in STEPS if asked.get(code, True)]
     at = order.index(step) if step in order else len(order)
     states = tuple(
         (names[code], days.get(code, ""), "done" if place < at else "now" if place == at else "todo")
         for place, code in enumerate(order)
     )
-    return Plan(state, step, against, post_by, states)
+    return MeetingProgress(state, step, against, post_by, states)
 
 
-def earliest(procedure: Procedure | None, *, now: datetime) -> date | None:
+def compute_earliest_meeting_day(procedure: Procedure | None, *, now: datetime) -> date | None:
     """Return the first possible meeting day if the notice is posted today; None without a notice period."""
     if procedure is None or not procedure.notice_days:
         return None
-    return local_day(now) + timedelta(days=procedure.notice_days)
+    return to_local_date(now) + timedelta(days=procedure.notice_days)
 
 
-def last_roll(meeting: Meeting) -> list[Listed]:
+def list_previous_roll(meeting: Meeting) -> list[Listed]:
     """List the roll of the latest other meeting at the same place under the same procedure."""
     code = meeting.procedure.partition("@")[0]
     before = Meeting.objects.filter(place=meeting.place, procedure__startswith=f"{code}@", roll__isnull=False)

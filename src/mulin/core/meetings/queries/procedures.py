@@ -17,7 +17,7 @@ from mulin.core.meetings.rules import Procedure
 from mulin.core.refusals import Refusal
 
 
-def columns(rules: Any) -> dict[str, Any]:
+def build_procedure_columns(rules: Any) -> dict[str, Any]:
     """Return the `ProcedureVersion` column values for a set of rules."""
     return {
         "code": rules.code,
@@ -28,16 +28,16 @@ def columns(rules: Any) -> dict[str, Any]:
     }
 
 
-def read(row: ProcedureVersion) -> Any:
+def parse_procedure_row(row: ProcedureVersion) -> Any:
     """Return the rules stored in a `ProcedureVersion` row."""
-    return kinds.of(row.code).read(json.loads(row.facts), json.loads(row.sources))
+    return kinds.get_rule_kind(row.code).read(json.loads(row.facts), json.loads(row.sources))
 
 
-def with_local(street: Any, row: LocalFigures | None) -> Any:
+def apply_local_figures(street: Any, row: LocalFigures | None) -> Any:
     """Return rules with a community's overrides; one lapses when the law or the sub-district becomes stricter."""
     if row is None:
         return street
-    kind, figures, sources = kinds.of(street.code), json.loads(row.figures), json.loads(row.sources)
+    kind, figures, sources = kinds.get_rule_kind(street.code), json.loads(row.figures), json.loads(row.sources)
     wanted = kind.read(street.facts() | figures, {})
     own = {name: getattr(wanted, name) for name in figures}
     own = {name: value for name, value in own.items() if not kind.laxer(street, name, value)}
@@ -45,53 +45,61 @@ def with_local(street: Any, row: LocalFigures | None) -> Any:
     return replace(street, starts_on=max(street.starts_on, row.starts_on), sources=sources, **own)
 
 
-def local_figures(day: date) -> QuerySet[LocalFigures]:
+def list_started_local_figures(day: date) -> QuerySet[LocalFigures]:
     """List the local overrides begun by a day, oldest first: the last per place and code is in force."""
     return LocalFigures.objects.filter(starts_on__lte=day).order_by("starts_on")
 
 
-def _holding(day: date) -> QuerySet[ProcedureVersion]:
+def _list_versions_in_force(day: date) -> QuerySet[ProcedureVersion]:
     return ProcedureVersion.objects.filter(Q(ends_on=None) | Q(ends_on__gte=day), starts_on__lte=day)
 
 
-def _on(versions: list[Any], day: date) -> Any:
+def _pick_version_for_day(versions: list[Any], day: date) -> Any:
     return next((one for one in versions if one.starts_on <= day), versions[-1])
 
 
-def history(code: str, path: str = "") -> list[Any]:
+def list_rule_versions(code: str, path: str = "") -> list[Any]:
     """List all versions of a set of rules, planned ones too, newest first; with a path, for that community."""
-    street = [read(row) for row in ProcedureVersion.objects.filter(code=code).order_by("-starts_on")]
-    if (kind := kinds.of(code)) is not kinds.MEETINGS:
+    street = [parse_procedure_row(row) for row in ProcedureVersion.objects.filter(code=code).order_by("-starts_on")]
+    if (kind := kinds.get_rule_kind(code)) is not kinds.MEETING_RULE_KIND:
         street.append(kind.shipped[code])
     local = list(LocalFigures.objects.filter(code=code, place__path=path).order_by("-starts_on")) if path else []
     return [
-        with_local(_on(street, day), next((row for row in local if row.starts_on <= day), None))
+        apply_local_figures(
+            _pick_version_for_day(street, day), next((row for row in local if row.starts_on <= day), None)
+        )
         for day in sorted({one.starts_on for one in street} | {row.starts_on for row in local}, reverse=True)
     ]
 
 
-def rules_on(code: str, day: date, path: str = "") -> Any:
+def get_rules_in_force(code: str, day: date, path: str = "") -> Any:
     """Return the version of a set of rules in force on a day, or the first version for an earlier day."""
-    return _on(history(code, path), day)
+    return _pick_version_for_day(list_rule_versions(code, path), day)
 
 
-def procedures(day: date, path: str = "") -> list[Procedure]:
+def list_procedures_in_force(day: date, path: str = "") -> list[Procedure]:
     """List the procedures in force on a day in display order, including those made up of several meetings.
 
     With the path of a community they carry its own figures.
     """
-    own = {row.code: row for row in local_figures(day).filter(place__path=path)} if path else {}
-    return [with_local(read(row), own.get(row.code)) for row in _holding(day).exclude(kind="").order_by("order", "pk")]
+    own = {row.code: row for row in list_started_local_figures(day).filter(place__path=path)} if path else {}
+    return [
+        apply_local_figures(parse_procedure_row(row), own.get(row.code))
+        for row in _list_versions_in_force(day).exclude(kind="").order_by("order", "pk")
+    ]
 
 
-def of_app(kind: kinds.Kind, day: date, path: str = "") -> list[Any]:
+def list_app_rules_in_force(kind: kinds.RuleKind, day: date, path: str = "") -> list[Any]:
     """List an app's rules in force on a day; with a community's path, with its own figures."""
-    holding = {**kind.shipped, **{row.code: read(row) for row in _holding(day).filter(code__in=kind.shipped)}}
-    own = {row.code: row for row in local_figures(day).filter(place__path=path)} if path else {}
-    return [with_local(one, own.get(code)) for code, one in holding.items()]
+    holding = {
+        **kind.shipped,
+        **{row.code: parse_procedure_row(row) for row in _list_versions_in_force(day).filter(code__in=kind.shipped)},
+    }
+    own = {row.code: row for row in list_started_local_figures(day).filter(place__path=path)} if path else {}
+    return [apply_local_figures(one, own.get(code)) for code, one in holding.items()]
 
 
-def courses(found: list[Procedure]) -> list[tuple[Procedure | None, list[Procedure]]]:
+def group_procedures_by_sequence(found: list[Procedure]) -> list[tuple[Procedure | None, list[Procedure]]]:
     """Group procedures for display: each multi-meeting procedure with its steps, then the standalone ones.
 
     A step stored after its multi-meeting procedure is listed only under that procedure.
@@ -103,23 +111,23 @@ def courses(found: list[Procedure]) -> list[tuple[Procedure | None, list[Procedu
     return [*((one, [named[code] for code in one.steps]) for one in found if one.steps), (None, alone)]
 
 
-def procedure_on(code: str, day: date, path: str = "") -> Procedure:
+def get_procedure_in_force(code: str, day: date, path: str = "") -> Procedure:
     """Return the procedure with a code as in force on a day; with a community's path, with its own figures.
 
     A procedure of several meetings is refused: one of its steps has to be chosen.
     """
-    row = _holding(day).exclude(kind="").filter(code=code).order_by("-starts_on").first()
+    row = _list_versions_in_force(day).exclude(kind="").filter(code=code).order_by("-starts_on").first()
     if row is None:
         raise Refusal(_("没有这个议事规程，或者那天还没有施行。"))
-    found: Procedure = read(row)
+    found: Procedure = parse_procedure_row(row)
     if found.steps:
         raise Refusal(_("“%(title)s”要开几次会，请选其中的一次。") % {"title": found.name})
     if path:
-        found = with_local(found, local_figures(day).filter(code=code, place__path=path).last())
+        found = apply_local_figures(found, list_started_local_figures(day).filter(code=code, place__path=path).last())
     return found
 
 
-def newest_local(code: str, path: str, today: date) -> Any:
+def get_latest_local_rules(code: str, path: str, today: date) -> Any:
     """Return a community's latest rules, even if only planned, as the base for its next change."""
     row = LocalFigures.objects.filter(code=code, place__path=path).order_by("starts_on").last()
-    return with_local(rules_on(code, max(today, row.starts_on) if row else today), row)
+    return apply_local_figures(get_rules_in_force(code, max(today, row.starts_on) if row else today), row)

@@ -12,32 +12,36 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Answer, Invitation, Listed, Meeting
-from mulin.core.meetings.rules import Finding, Headcount
+from mulin.core.meetings.rules import Headcount, ProcedureViolation
 from mulin.core.records.models import Thread
-from mulin.core.records.writing import lines_of
+from mulin.core.records.writing import load_thread_entries
 
 
-def state(meeting: Meeting) -> rules.Meeting:
+def load_meeting_state(meeting: Meeting) -> rules.MeetingState:
     """Fold a meeting's entries into its state, in one query."""
-    found = rules.fold(lines_of(meeting.thread))
+    found = rules.fold_meeting_entries(load_thread_entries(meeting.thread))
     assert found is not None  # noqa: S101  the row exists only behind its first entry
     return found
 
 
-def headcount(meeting: Meeting | rules.Meeting, at: datetime, item: int | None = None) -> Headcount:
+def compute_meeting_headcount(
+    meeting: Meeting | rules.MeetingState, at: datetime, item: int | None = None
+) -> Headcount:
     """Count a meeting's voters at a moment; for one agenda item, without those recused from it."""
-    held = state(meeting) if isinstance(meeting, Meeting) else meeting
-    return rules.quorum_at(held.procedure or rules.PLAIN, held, at, item)
+    held = load_meeting_state(meeting) if isinstance(meeting, Meeting) else meeting
+    return rules.compute_headcount_at(held.procedure or rules.NO_PROCEDURE, held, at, item)
 
 
-def findings(meeting: Meeting | rules.Meeting, act: str, at: datetime, item: int | None = None) -> list[Finding]:
+def list_procedure_violations(
+    meeting: Meeting | rules.MeetingState, act: str, at: datetime, item: int | None = None
+) -> list[ProcedureViolation]:
     """List the reasons against an action in a meeting at a moment; without a procedure, only the basic ones."""
-    held = state(meeting) if isinstance(meeting, Meeting) else meeting
-    return rules.why(held.procedure or rules.PLAIN, held, act, at, item)
+    held = load_meeting_state(meeting) if isinstance(meeting, Meeting) else meeting
+    return rules.list_action_violations(held.procedure or rules.NO_PROCEDURE, held, act, at, item)
 
 
 @dataclass(frozen=True)
-class Asked:
+class InviteeRow:
     """An invited office holder or unit, with the answer given and the time of arrival."""
 
     row: Invitation
@@ -63,7 +67,7 @@ class Asked:
         return str(Answer(self.row.answer).label) if self.row.answer else ""
 
 
-def invitations(meeting: Meeting) -> list[Asked]:
+def list_meeting_invitees(meeting: Meeting) -> list[InviteeRow]:
     """List a meeting's invitees with their answers and whether they came, all of which is public."""
     rows = Invitation.objects.filter(meeting=meeting).select_related("office__group", "office__person", "unit", "words")
     offices: dict[int, datetime] = {}
@@ -77,7 +81,7 @@ def invitations(meeting: Meeting) -> list[Asked]:
         if sent:
             units[sent] = came_at
     return [
-        Asked(
+        InviteeRow(
             row,
             row.words.text if row.words else "",
             offices.get(row.office_id or 0) or units.get(row.unit_id or 0),
@@ -86,7 +90,7 @@ def invitations(meeting: Meeting) -> list[Asked]:
     ]
 
 
-def needed(meeting: Meeting, units: QuerySet[Group]) -> QuerySet[Group]:
+def list_uninvited_responsible_units(meeting: Meeting, units: QuerySet[Group]) -> QuerySet[Group]:
     """Return the units responsible for a meeting's agenda matters that are not invited yet."""
     numbers = meeting.agenda.exclude(about="").values("about")
     holders = Thread.objects.filter(number__in=numbers).exclude(holder_ref="").values_list("holder_ref", flat=True)
@@ -94,7 +98,7 @@ def needed(meeting: Meeting, units: QuerySet[Group]) -> QuerySet[Group]:
     return units.filter(uuid__in=list(holders)).exclude(pk__in=asked).exclude(meetings=meeting)
 
 
-def roll(meeting: Meeting, viewer: Viewer) -> QuerySet[Listed]:
+def list_visible_roll(meeting: Meeting, viewer: Viewer) -> QuerySet[Listed]:
     """List a meeting's roll: all of it for organisers, for others only those who agreed to be named."""
-    rows = gate.visible(Listed.objects.filter(meeting=meeting), viewer, "read")
+    rows = gate.filter_visible(Listed.objects.filter(meeting=meeting), viewer, "read")
     return rows.select_related("person__place").order_by("pk")

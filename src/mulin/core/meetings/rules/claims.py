@@ -25,6 +25,6 @@ def register_event_types(verbs: Iterable[str], app: str) -> None:
         _claimed.add(verb, app)
 
 
-def claimed() -> Mapping[str, str]:
+def get_claimed_event_types() -> Mapping[str, str]:
     """Return the event types reserved on meeting threads, each with its app."""
     return {verb: app for verb, app in _claimed.items() if app != MEETING}

@@ -33,16 +33,16 @@ class Citation:
         return laws.Provision("", self.law, self.articles).source
 
 
-def cite(law: str, *articles: int, binds: bool = True) -> str:
+def format_citation(law: str, *articles: int, binds: bool = True) -> str:
     """Return the stored form of a reference to articles of a law.
 
-    >>> cite("residents", 28, 29)
+    >>> format_citation("residents", 28, 29)
     'law:residents:28,29'
     """
     return f"{'law' if binds else 'like'}:{law}:{','.join(map(str, articles))}"
 
 
-def citation(source: str) -> Citation | None:
+def parse_citation(source: str) -> Citation | None:
     """Parse a stored legal source; return None for a custom or a source typed as free text."""
     found = _CITED.fullmatch(source)
     return Citation(LAWS[found[2]], tuple(map(int, found[3].split(","))), found[1] == "law") if found else None

@@ -1,6 +1,6 @@
 """A meeting's state machine, as a fold over its register entries.
 
-Only `step` knows which event may follow which. An action calls it before it writes, and `mulin verify`
+Only `apply_meeting_entry` knows which event may follow which. An action calls it before it writes, and `mulin verify`
 calls it again for every stored entry: both must agree. Entries name nobody: seats and offices are uuids.
 """
 
@@ -12,49 +12,49 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.core.meetings.rules import calling, claims, correcting, ending, sitting
-from mulin.core.meetings.rules.state import Meeting, Said
+from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
 from mulin.core.refusals import Refusal
 
-_STEPS: dict[str, Callable[[Any, Said], Meeting]] = {
-    "wanted": calling.wanted,
-    "called": calling.called,
-    "item_added": calling.item_added,
-    "item_corrected": correcting.item_corrected,
-    "item_struck": correcting.item_struck,
-    "item_classified": calling.item_classified,
-    "consent_noted": calling.consent_noted,
-    "material_sent": calling.material_sent,
-    "enlisted": calling.enlisted,
-    "struck_off": calling.struck_off,
-    "invited": calling.invited,
-    "invitation_answered": calling.invitation_answered,
-    "notice_posted": calling.notice_posted,
-    "signed_in": sitting.signed_in,
-    "sign_in_struck": correcting.sign_in_struck,
-    "signed_out": sitting.signed_out,
-    "came_back": sitting.came_back,
-    "stood_aside": sitting.stood_aside,
-    "chair_taken": sitting.chair_taken,
-    "opened": sitting.opened,
-    "broken_off": sitting.broken_off,
-    "disposed": ending.disposed,
-    "result_corrected": ending.result_corrected,
-    "closed": ending.closed,
-    "cancelled": ending.cancelled,
-    "minutes_posted": ending.minutes_posted,
-    "minutes_objected": ending.minutes_objected,
-    "minutes_confirmed": ending.minutes_confirmed,
-    "annotated": ending.annotated,
-    "redacted": ending.forgotten,
+_STEPS: dict[str, Callable[[Any, MeetingEntry], MeetingState]] = {
+    "wanted": calling.apply_meeting_requested,
+    "called": calling.apply_meeting_called,
+    "item_added": calling.apply_item_added,
+    "item_corrected": correcting.apply_item_corrected,
+    "item_struck": correcting.apply_item_removed,
+    "item_classified": calling.apply_item_classified,
+    "consent_noted": calling.apply_consent_noted,
+    "material_sent": calling.apply_material_sent,
+    "enlisted": calling.apply_added_to_roll,
+    "struck_off": calling.apply_removed_from_roll,
+    "invited": calling.apply_invitation_sent,
+    "invitation_answered": calling.apply_invitation_answered,
+    "notice_posted": calling.apply_notice_posted,
+    "signed_in": sitting.apply_signed_in,
+    "sign_in_struck": correcting.apply_sign_in_removed,
+    "signed_out": sitting.apply_signed_out,
+    "came_back": sitting.apply_attendee_returned,
+    "stood_aside": sitting.apply_attendee_recused,
+    "chair_taken": sitting.apply_chair_taken,
+    "opened": sitting.apply_meeting_opened,
+    "broken_off": sitting.apply_sitting_adjourned,
+    "disposed": ending.apply_item_result,
+    "result_corrected": ending.apply_result_corrected,
+    "closed": ending.apply_meeting_closed,
+    "cancelled": ending.apply_meeting_cancelled,
+    "minutes_posted": ending.apply_minutes_posted,
+    "minutes_objected": ending.apply_minutes_objection,
+    "minutes_confirmed": ending.apply_minutes_confirmed,
+    "annotated": ending.apply_minutes_annotated,
+    "redacted": ending.apply_text_redacted,
 }
 claims.register_event_types(_STEPS, claims.MEETING)
 
 
-def step(state: Meeting | None, said: Said) -> Meeting:
+def apply_meeting_entry(state: MeetingState | None, said: MeetingEntry) -> MeetingState:
     """Return a meeting's state after one more entry; refuse an entry that the rules do not allow."""
     move = _STEPS.get(said.verb)
     # An app's own event on this thread: the app folds it, and the meeting's state is unaffected.
-    if move is None and state is not None and said.verb in claims.claimed():
+    if move is None and state is not None and said.verb in claims.get_claimed_event_types():
         return state
     if move is None:
         raise Refusal(_("会议里没有这一步：%(verb)s。") % {"verb": said.verb})
@@ -63,9 +63,9 @@ def step(state: Meeting | None, said: Said) -> Meeting:
     return move(state, said)
 
 
-def fold(entries: Iterable[Said]) -> Meeting | None:
+def fold_meeting_entries(entries: Iterable[MeetingEntry]) -> MeetingState | None:
     """Return the meeting state that results from all entries, or None if there are none."""
-    state: Meeting | None = None
+    state: MeetingState | None = None
     for said in entries:
-        state = step(state, said)
+        state = apply_meeting_entry(state, said)
     return state

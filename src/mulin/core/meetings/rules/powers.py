@@ -9,7 +9,7 @@ from datetime import date
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.meetings.rules.procedure import Procedure
-from mulin.core.meetings.rules.state import Item
+from mulin.core.meetings.rules.state import AgendaItemState
 
 SUBJECTS = {
     "everyday": _("日常的事，或者只牵涉一部分人的事"),
@@ -32,7 +32,7 @@ _DECIDES = {
     "collective": {"everyday", "collective", "members_only"},
     "collective_delegated": {"everyday", "collective"},
 }
-_USUAL = {
+_DEFAULT_SUBJECTS = {
     **dict.fromkeys(("all", "delegated"), "everybody"),
     **dict.fromkeys(("collective", "collective_delegated"), "collective"),
     "owners": "owners",
@@ -41,13 +41,13 @@ _USUAL = {
 _MEMBERS_ONLY = (
     "章程|成员(?:身份|资格)|(?:确认|认定).{0,6}成员|成员.{0,2}(?:确认|认定)|土地承包|宅基地|量化|补偿费|合并|分立"
 )
-_NAMED = {
+_SUBJECT_PATTERNS = {
     "charter": "自治章程|居民公约|村规民约",
     "report": "委会.*工作报告",
     "owners_major": "[筹续].{0,3}维修资金",
     "owners": "维修资金",
 }
-_ELSEWHERE = {
+_WRONG_MEETING_MESSAGES = {
     **dict.fromkeys(RESERVED, _("这件事要由居民（村民）会议决定，这个会只能商量。")),
     "owners": _("这件事要由业主大会决定，这个会只能商量。"),
     "owners_major": _("这件事要按“业主大会（重大事项）”的规程决定，这个会只能商量。"),
@@ -56,48 +56,48 @@ _ELSEWHERE = {
 }
 
 
-def named_in(title: str, kind: str = "") -> str:
+def detect_subject_in_title(title: str, kind: str = "") -> str:
     """Return the subject that an item's title names; it is stored, so new patterns change no old item.
 
-    >>> named_in("修改居民公约"), named_in("北门装灯")
+    >>> detect_subject_in_title("修改居民公约"), detect_subject_in_title("北门装灯")
     ('charter', '')
     """
     if kind == "collective":
         return "members_only" if re.search(_MEMBERS_ONLY, title) else ""
     # The first match wins, so raising the repair fund is tested before merely mentioning it.
-    return next((subject for subject, words in _NAMED.items() if re.search(words, title)), "")
+    return next((subject for subject, words in _SUBJECT_PATTERNS.items() if re.search(words, title)), "")
 
 
-def subject_of(procedure: Procedure, item: Item) -> str:
+def get_item_subject(procedure: Procedure, item: AgendaItemState) -> str:
     """Return an agenda item's chosen subject, or else the default subject of the procedure."""
-    return item.subject or _USUAL.get(procedure.powers, "everyday")
+    return item.subject or _DEFAULT_SUBJECTS.get(procedure.powers, "everyday")
 
 
-def delegable(held_in: str) -> tuple[str, ...]:
+def list_delegable_subjects(held_in: str) -> tuple[str, ...]:
     """List the subjects an assembly may delegate; village law omits the charter (articles 27, 28, 31)."""
     return tuple(one for one in RESERVED if (held_in, one) != ("village", "charter"))
 
 
-def against_deciding(procedure: Procedure, item: Item, day: date) -> Iterator[str]:
+def list_obstacles_to_resolution(procedure: Procedure, item: AgendaItemState, day: date) -> Iterator[str]:
     """Yield the reasons why a meeting cannot pass a resolution on an agenda item on a given day."""
     if not procedure.powers:
         return
-    subject = subject_of(procedure, item)
+    subject = get_item_subject(procedure, item)
     if subject not in _DECIDES[procedure.powers]:
-        yield str(_ELSEWHERE[subject])
+        yield str(_WRONG_MEETING_MESSAGES[subject])
     elif subject in RESERVED:
-        if procedure.powers == "delegated" and subject not in delegable(procedure.held_in):
-            yield str(_ELSEWHERE[subject])
+        if procedure.powers == "delegated" and subject not in list_delegable_subjects(procedure.held_in):
+            yield str(_WRONG_MEETING_MESSAGES[subject])
         elif procedure.powers == "delegated" and (item.mandate_until is None or item.mandate_until < day):
             yield str(_("代表会议要有居民（村民）会议的授权，才能决定这件事。"))
         if item.party_on is None or item.party_on > day:
             yield str(_("这件事要先经党组织研究讨论，还没有记下是哪天。"))
 
 
-def against_voting(procedure: Procedure, item: Item, day: date) -> Iterator[str]:
+def list_obstacles_to_vote(procedure: Procedure, item: AgendaItemState, day: date) -> Iterator[str]:
     """Yield the reasons why a meeting lacks the power to vote on an agenda item.
 
     A party meeting may vote on anything, as its proposal to the meeting that decides.
     """
     if procedure.powers != "advises" and item.purpose not in ("inform", "hear"):
-        yield from against_deciding(procedure, item, day)
+        yield from list_obstacles_to_resolution(procedure, item, day)

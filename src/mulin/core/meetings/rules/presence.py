@@ -8,10 +8,10 @@ from datetime import datetime
 
 from django.utils.translation import gettext as _
 
-from mulin.core.meetings.rules.moments import clock
-from mulin.core.meetings.rules.procedure import ELIGIBLE, PLAIN, Procedure
+from mulin.core.meetings.rules.moments import format_clock_time
+from mulin.core.meetings.rules.procedure import ELIGIBLE, NO_PROCEDURE, Procedure
 from mulin.core.meetings.rules.share import Share
-from mulin.core.meetings.rules.state import Listed, Meeting, Seat
+from mulin.core.meetings.rules.state import MeetingState, RollLineState, Seat
 
 
 @dataclass(frozen=True)
@@ -48,29 +48,31 @@ class Headcount:
         return _("应到 %(entitled)s，在场 %(present)s") % facts
 
 
-def present_at(seats: Mapping[str, Seat], moment: datetime) -> tuple[str, ...]:
+def list_seats_present(seats: Mapping[str, Seat], moment: datetime) -> tuple[str, ...]:
     """List the seats present at a moment; a seat represented by a proxy is present while the proxy is."""
-    return tuple(uuid for uuid, seat in seats.items() if _here(seats, seat, moment))
+    return tuple(uuid for uuid, seat in seats.items() if _is_seat_present(seats, seat, moment))
 
 
-def _here(seats: Mapping[str, Seat], seat: Seat, moment: datetime) -> bool:
+def _is_seat_present(seats: Mapping[str, Seat], seat: Seat, moment: datetime) -> bool:
     if not seat.is_present_at(moment):
         return False
     return not seat.proxy or (seat.proxy in seats and seats[seat.proxy].is_present_at(moment))
 
 
-def listed(procedure: Procedure, meeting: Meeting) -> list[Listed]:
+def list_eligible_roll_lines(procedure: Procedure, meeting: MeetingState) -> list[RollLineState]:
     """List the lines of a meeting's roll whose capacity has a vote under the procedure; guests have none."""
     who = ELIGIBLE[procedure.eligible]
     return [line for line in meeting.roll.values() if not who or line.capacity in who]
 
 
-def entitled(meeting: Meeting) -> int:
+def count_entitled_voters(meeting: MeetingState) -> int:
     """Count a meeting's entitled voters: those on its roll, or else the number given in the call."""
-    return len(listed(meeting.procedure or PLAIN, meeting)) if meeting.roll else meeting.entitled
+    return (
+        len(list_eligible_roll_lines(meeting.procedure or NO_PROCEDURE, meeting)) if meeting.roll else meeting.entitled
+    )
 
 
-def counts(procedure: Procedure, meeting: Meeting, seat: Seat) -> bool:
+def has_voting_right(procedure: Procedure, meeting: MeetingState, seat: Seat) -> bool:
     """Return whether a seat has a vote: its capacity is eligible, and it is on the roll if there is one."""
     who = ELIGIBLE[procedure.eligible]
     if not who:
@@ -80,21 +82,23 @@ def counts(procedure: Procedure, meeting: Meeting, seat: Seat) -> bool:
     return seat.capacity in who and (not meeting.roll or seat.listed in meeting.roll)
 
 
-def voters(procedure: Procedure, meeting: Meeting, moment: datetime, item: int | None = None) -> tuple[str, ...]:
+def list_voting_seats(
+    procedure: Procedure, meeting: MeetingState, moment: datetime, item: int | None = None
+) -> tuple[str, ...]:
     """List the seats that may vote on an item at a moment: one per person or household, without the recused."""
-    there, aside = _roots(procedure, meeting, moment, item)
+    there, aside = _collect_present_and_recused(procedure, meeting, moment, item)
     return tuple(root for root in there if root not in aside)
 
 
-def _roots(
-    procedure: Procedure, meeting: Meeting, moment: datetime, item: int | None
+def _collect_present_and_recused(
+    procedure: Procedure, meeting: MeetingState, moment: datetime, item: int | None
 ) -> tuple[dict[str, None], set[str]]:
     seats = meeting.seats
     there: dict[str, None] = {}
     aside: set[str] = set()
-    for uuid in present_at(seats, moment):
+    for uuid in list_seats_present(seats, moment):
         seat = seats[uuid]
-        if not counts(procedure, meeting, seat):
+        if not has_voting_right(procedure, meeting, seat):
             continue
         # Members of one household share the vote of the first to arrive.
         root = seat.with_seat or uuid
@@ -104,13 +108,15 @@ def _roots(
     return there, aside
 
 
-def quorum_at(procedure: Procedure, meeting: Meeting, moment: datetime, item: int | None = None) -> Headcount:
+def compute_headcount_at(
+    procedure: Procedure, meeting: MeetingState, moment: datetime, item: int | None = None
+) -> Headcount:
     """Return a meeting's headcount at a moment; with `item`, less the voters recused from that item."""
-    there, aside = _roots(procedure, meeting, moment, item)
-    return Headcount(entitled(meeting), len(there), len(aside), procedure.quorum)
+    there, aside = _collect_present_and_recused(procedure, meeting, moment, item)
+    return Headcount(count_entitled_voters(meeting), len(there), len(aside), procedure.quorum)
 
 
-def _changes(meeting: Meeting) -> set[datetime]:
+def _list_presence_change_times(meeting: MeetingState) -> set[datetime]:
     found = set()
     for seat in meeting.sitting_seats.values():
         found.add(seat.came_at)
@@ -120,27 +126,31 @@ def _changes(meeting: Meeting) -> set[datetime]:
     return found
 
 
-def lost_at(procedure: Procedure, meeting: Meeting, until: datetime, item: int | None = None) -> datetime | None:
+def find_quorum_lost_time(
+    procedure: Procedure, meeting: MeetingState, until: datetime, item: int | None = None
+) -> datetime | None:
     """Return since when a meeting has continuously lacked a quorum up to `until`; None if it has one."""
-    if quorum_at(procedure, meeting, until, item).ok:
+    if compute_headcount_at(procedure, meeting, until, item).ok:
         return None
     start = meeting.opened_at or meeting.starts_at or until
     since: datetime | None = None
-    for at in sorted({start, *(at for at in _changes(meeting) if start < at <= until)}):
-        if quorum_at(procedure, meeting, at, item).ok:
+    for at in sorted({start, *(at for at in _list_presence_change_times(meeting) if start < at <= until)}):
+        if compute_headcount_at(procedure, meeting, at, item).ok:
             since = None
         elif since is None:
             since = at
     return min(since, until) if since else until
 
 
-def lost_words(procedure: Procedure, meeting: Meeting, until: datetime, item: int | None = None) -> str:
+def describe_missing_quorum(
+    procedure: Procedure, meeting: MeetingState, until: datetime, item: int | None = None
+) -> str:
     """Return the refusal text for a missing quorum, with its time and numbers; "" if the quorum is met."""
-    since = lost_at(procedure, meeting, until, item)
+    since = find_quorum_lost_time(procedure, meeting, until, item)
     if since is None:
         return ""
-    count = quorum_at(procedure, meeting, until, item)
+    count = compute_headcount_at(procedure, meeting, until, item)
     if not count.entitled:
         return _("还没有写应到多少人，算不出够不够法定人数。")
-    facts = {"time": clock(since), "count": count.words(), "needed": count.needed}
+    facts = {"time": format_clock_time(since), "count": count.words(), "needed": count.needed}
     return _("%(time)s 起不足法定人数：%(count)s，至少要 %(needed)s。") % facts

@@ -89,7 +89,7 @@ class Procedure:
     @property
     def name(self) -> str:
         """Return the procedure's title in the active language."""
-        return language.title(self.title, self.title_en)
+        return language.choose_localized_name(self.title, self.title_en)
 
     @property
     def version(self) -> str:
@@ -102,10 +102,10 @@ class Procedure:
 
     def facts(self) -> dict[str, Any]:
         """Serialise the procedure for a register entry, so that a fold needs no table; sources are left out."""
-        return {name: _plain(getattr(self, name)) for name in FACTS}
+        return {name: _to_json_value(getattr(self, name)) for name in FACTS}
 
 
-PLAIN = Procedure("plain", date(2000, 1, 1), "", "", "")  # what a meeting follows that was called without one
+NO_PROCEDURE = Procedure("plain", date(2000, 1, 1), "", "", "")  # what a meeting follows that was called without one
 FACTS = tuple(name for name in Procedure.__dataclass_fields__ if name != "sources")
 SHARES = (
     "quorum",
@@ -119,7 +119,7 @@ SHARES = (
 LISTS = ("convenes", "channels", "working", "steps")
 
 
-def _plain(value: object) -> object:
+def _to_json_value(value: object) -> object:
     if isinstance(value, Share):
         return [value.of, value.out_of, value.strictly]
     if isinstance(value, tuple):
@@ -127,7 +127,7 @@ def _plain(value: object) -> object:
     return value.isoformat() if isinstance(value, date) else value
 
 
-def from_facts(facts: Mapping[str, Any], sources: Mapping[str, str] | None = None) -> Procedure:
+def deserialize_procedure(facts: Mapping[str, Any], sources: Mapping[str, str] | None = None) -> Procedure:
     """Rebuild a procedure from its serialised fields and optional sources."""
     made: dict[str, Any] = {name: facts[name] for name in FACTS if name in facts}
     for name in SHARES:

@@ -11,38 +11,46 @@ from datetime import datetime
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.meetings.rules.asking import item_of, live, seat_of, when
-from mulin.core.meetings.rules.presence import lost_words, quorum_at
-from mulin.core.meetings.rules.procedure import PLAIN
-from mulin.core.meetings.rules.state import Broken, Meeting, Phase, Said, Seat
-from mulin.core.meetings.rules.validity import DOORS_OPEN, insist, why
-from mulin.core.refusals import need
+from mulin.core.meetings.rules.asking import (
+    get_agenda_item,
+    get_event_time,
+    get_signed_in_seat,
+    require_meeting_not_over,
+)
+from mulin.core.meetings.rules.presence import compute_headcount_at, describe_missing_quorum
+from mulin.core.meetings.rules.procedure import NO_PROCEDURE
+from mulin.core.meetings.rules.state import AdjournedSitting, MeetingEntry, MeetingPhase, MeetingState, Seat
+from mulin.core.meetings.rules.validity import SIGN_IN_LEAD_TIME, list_action_violations, require_no_blocking_violations
+from mulin.core.refusals import require
 
 
-def _late(state: Meeting, at: datetime) -> bool:
+def _is_in_finished_sitting(state: MeetingState, at: datetime) -> bool:
     """Return whether a moment lies within a sitting that has since ended."""
-    return any(first - DOORS_OPEN <= at <= last for first, last in state.sessions)
+    return any(first - SIGN_IN_LEAD_TIME <= at <= last for first, last in state.sessions)
 
 
-def _written(state: Meeting, said: Said, name: str = "at") -> datetime:
+def _get_checked_event_time(state: MeetingState, said: MeetingEntry, name: str = "at") -> datetime:
     """Return an event's time; events of a finished sitting may be entered until the minutes are posted."""
-    at = when(said, name)
-    if not _late(state, at):
-        live(state)
+    at = get_event_time(said, name)
+    if not _is_in_finished_sitting(state, at):
+        require_meeting_not_over(state)
     return at
 
 
-def signed_in(state: Meeting, said: Said) -> Meeting:
+def apply_signed_in(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Add a seat for a person who signed in to a meeting."""
     fact = said.payload
-    came_at = _written(state, said, "came_at")
-    need(state.starts_at is not None, _("还没有定开会的时间和地点。"))
-    sitting, ends = _sitting(state, came_at)
+    came_at = _get_checked_event_time(state, said, "came_at")
+    require(state.starts_at is not None, _("还没有定开会的时间和地点。"))
+    sitting, ends = _find_sitting_at(state, came_at)
     if ends is None:
-        need(state.phase is not Phase.INQUORATE, _("人没有到齐，会要另外定时间。"))
-        need(state.starts_at and said.at >= state.starts_at - DOORS_OPEN, _("离开会还早，开会前三小时起可以签到。"))
-        need(state.starts_at and came_at >= state.starts_at - DOORS_OPEN, _("签到的时间比开会早太多了。"))
-    need(fact["seat"] not in state.seats, _("已经签到了。"))
+        require(state.phase is not MeetingPhase.INQUORATE, _("人没有到齐，会要另外定时间。"))
+        require(
+            state.starts_at and said.at >= state.starts_at - SIGN_IN_LEAD_TIME,
+            _("离开会还早，开会前三小时起可以签到。"),
+        )
+        require(state.starts_at and came_at >= state.starts_at - SIGN_IN_LEAD_TIME, _("签到的时间比开会早太多了。"))
+    require(fact["seat"] not in state.seats, _("已经签到了。"))
     seat = Seat(
         fact["capacity"],
         fact["office"],
@@ -55,12 +63,12 @@ def signed_in(state: Meeting, said: Said) -> Meeting:
         proxy=fact.get("proxy", ""),
         listed=fact.get("listed", ""),
     )
-    _once_on_the_list(state, seat)
-    _may_stand_in(state, seat)
+    _require_roll_line_unused(state, seat)
+    _require_valid_proxy(state, seat)
     return replace(state, seats={**state.seats, fact["seat"]: seat})
 
 
-def _sitting(state: Meeting, at: datetime) -> tuple[int, datetime | None]:
+def _find_sitting_at(state: MeetingState, at: datetime) -> tuple[int, datetime | None]:
     """Return the number of the sitting at a moment, and the time it was adjourned, if it was."""
     for one in state.broken:
         if at <= one.at:
@@ -68,92 +76,92 @@ def _sitting(state: Meeting, at: datetime) -> tuple[int, datetime | None]:
     return state.sitting, None
 
 
-def _once_on_the_list(state: Meeting, seat: Seat) -> None:
+def _require_roll_line_unused(state: MeetingState, seat: Seat) -> None:
     if not seat.listed:
         return
-    need(seat.listed in state.roll, _("名单上没有这一位。"))
+    require(seat.listed in state.roll, _("名单上没有这一位。"))
     there = (other for other in state.seats.values() if other.sitting == seat.sitting)
-    need(all(other.listed != seat.listed for other in there), _("名单上的这一位已经签到了。"))
+    require(all(other.listed != seat.listed for other in there), _("名单上的这一位已经签到了。"))
 
 
-def _may_stand_in(state: Meeting, seat: Seat) -> None:
+def _require_valid_proxy(state: MeetingState, seat: Seat) -> None:
     """Require that a proxy attends in person and represents no more people than the procedure allows."""
     if not seat.proxy:
         return
     most = state.procedure.proxies if state.procedure else 0
-    need(most, _("按规程，这个会不能请人代。"))
-    need(not seat_of(state, seat.proxy).proxy, _("代人来的人要自己在场。"))
+    require(most, _("按规程，这个会不能请人代。"))
+    require(not get_signed_in_seat(state, seat.proxy).proxy, _("代人来的人要自己在场。"))
     standing = sum(other.proxy == seat.proxy for other in state.seats.values())
-    need(standing < most, _("一个人最多代 %(most)s 位。") % {"most": most})
+    require(standing < most, _("一个人最多代 %(most)s 位。") % {"most": most})
 
 
-def signed_out(state: Meeting, said: Said) -> Meeting:
+def apply_signed_out(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Set a seat's time of leaving; it may replace the later time at which the sitting was adjourned."""
     fact = said.payload
-    left_at = _written(state, said, "left_at")
-    seat = seat_of(state, fact["seat"])
+    left_at = _get_checked_event_time(state, said, "left_at")
+    seat = get_signed_in_seat(state, fact["seat"])
     ended = {one.at for one in state.broken}
-    need(seat.left_at is None or (seat.left_at in ended and left_at < seat.left_at), _("已经签退了。"))
+    require(seat.left_at is None or (seat.left_at in ended and left_at < seat.left_at), _("已经签退了。"))
     since = seat.away[-1][1] if seat.away else seat.came_at
-    need(since <= left_at, _("签退的时间不能早于签到。"))
+    require(since <= left_at, _("签退的时间不能早于签到。"))
     return replace(state, seats={**state.seats, fact["seat"]: replace(seat, left_at=left_at)})
 
 
-def came_back(state: Meeting, said: Said) -> Meeting:
+def apply_attendee_returned(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Mark an attendee who had left as present again."""
-    fact, at = said.payload, _written(state, said)
-    seat = seat_of(state, fact["seat"])
-    need(seat.left_at is not None, _("这位没有离场。"))
+    fact, at = said.payload, _get_checked_event_time(state, said)
+    seat = get_signed_in_seat(state, fact["seat"])
+    require(seat.left_at is not None, _("这位没有离场。"))
     assert seat.left_at is not None  # noqa: S101  asked just above
-    sitting, ends = _sitting(state, at)
-    need(seat.sitting == sitting and seat.left_at <= at, _("回来的时间不能早于离场。"))
+    sitting, ends = _find_sitting_at(state, at)
+    require(seat.sitting == sitting and seat.left_at <= at, _("回来的时间不能早于离场。"))
     after = replace(seat, away=(*seat.away, (seat.left_at, at)), left_at=ends)
     return replace(state, seats={**state.seats, fact["seat"]: after})
 
 
-def stood_aside(state: Meeting, said: Said) -> Meeting:
+def apply_attendee_recused(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Exclude an attendee from the votes on an agenda item because of a personal interest."""
     fact = said.payload
-    _written(state, said)
-    item = item_of(state, fact["order"])
-    need(not item.disposition, _("这个议题已经有结果了。"))
-    seat = seat_of(state, fact["seat"])
-    need(fact["order"] not in seat.conflicts, _("已经记了回避。"))
+    _get_checked_event_time(state, said)
+    item = get_agenda_item(state, fact["order"])
+    require(not item.disposition, _("这个议题已经有结果了。"))
+    seat = get_signed_in_seat(state, fact["seat"])
+    require(fact["order"] not in seat.conflicts, _("已经记了回避。"))
     after = replace(seat, conflicts=seat.conflicts | {fact["order"]})
     return replace(state, seats={**state.seats, fact["seat"]: after})
 
 
-def chair_taken(state: Meeting, said: Said) -> Meeting:
+def apply_chair_taken(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Make an attendee who is present the chair of the meeting."""
-    live(state)
-    at = _written(state, said)
-    need(seat_of(state, said.payload["seat"]).is_present_at(at), _("主持的人要在场。"))
+    require_meeting_not_over(state)
+    at = _get_checked_event_time(state, said)
+    require(get_signed_in_seat(state, said.payload["seat"]).is_present_at(at), _("主持的人要在场。"))
     return replace(state, chair=said.payload["seat"])
 
 
-def opened(state: Meeting, said: Said) -> Meeting:
+def apply_meeting_opened(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Open a meeting, unless its procedure forbids it."""
-    live(state)
-    at = _written(state, said)
-    insist(why(state.procedure or PLAIN, state, "open", at))
-    return replace(state, phase=Phase.OPEN, opened_at=at)
+    require_meeting_not_over(state)
+    at = _get_checked_event_time(state, said)
+    require_no_blocking_violations(list_action_violations(state.procedure or NO_PROCEDURE, state, "open", at))
+    return replace(state, phase=MeetingPhase.OPEN, opened_at=at)
 
 
-def broken_off(state: Meeting, said: Said) -> Meeting:
+def apply_sitting_adjourned(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Void a sitting that lacks a quorum; the meeting is to be called again with the same agenda."""
-    live(state)
-    at, fact, procedure = _written(state, said), said.payload, state.procedure
-    need(procedure is not None and procedure.quorum is not None, _("这个会没有法定人数的要求。"))
+    require_meeting_not_over(state)
+    at, fact, procedure = _get_checked_event_time(state, said), said.payload, state.procedure
+    require(procedure is not None and procedure.quorum is not None, _("这个会没有法定人数的要求。"))
     assert procedure is not None  # noqa: S101  asked just above
     begun = state.opened_at or state.starts_at
-    need(begun is not None and at >= begun, _("会还没有开。"))
+    require(begun is not None and at >= begun, _("会还没有开。"))
     assert begun is not None  # noqa: S101  asked just above
-    need(lost_words(procedure, state, at), _("在场的人够法定人数，不用改期。"))
-    head = quorum_at(procedure, state, at)
-    need((head.entitled, head.counted) == (fact["entitled"], fact["present"]), _("在场的人数不对。"))
+    require(describe_missing_quorum(procedure, state, at), _("在场的人够法定人数，不用改期。"))
+    head = compute_headcount_at(procedure, state, at)
+    require((head.entitled, head.counted) == (fact["entitled"], fact["present"]), _("在场的人数不对。"))
     seats = {
         name: replace(seat, left_at=at) if seat.sitting == state.sitting and seat.left_at is None else seat
         for name, seat in state.seats.items()
     }
-    broken = Broken(state.sitting, at, head.entitled, head.counted, begun)
-    return replace(state, phase=Phase.INQUORATE, seats=seats, broken=(*state.broken, broken))
+    broken = AdjournedSitting(state.sitting, at, head.entitled, head.counted, begun)
+    return replace(state, phase=MeetingPhase.INQUORATE, seats=seats, broken=(*state.broken, broken))

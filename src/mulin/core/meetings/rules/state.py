@@ -12,7 +12,7 @@ from typing import Any, Protocol
 from mulin.core.meetings.rules.procedure import Procedure
 
 
-class Said(Protocol):
+class MeetingEntry(Protocol):
     """The fields of a register entry that the meeting rules read."""
 
     @property
@@ -23,7 +23,7 @@ class Said(Protocol):
     def payload(self) -> dict[str, Any]: ...
 
 
-class Phase(StrEnum):
+class MeetingPhase(StrEnum):
     """A meeting's stage; OPEN, INQUORATE, MINUTES and CONFIRMED occur only under a procedure."""
 
     WANTED = "wanted"
@@ -36,11 +36,11 @@ class Phase(StrEnum):
     CANCELLED = "cancelled"
 
 
-OVER = frozenset({Phase.HELD, Phase.MINUTES, Phase.CONFIRMED})
+HELD_PHASES = frozenset({MeetingPhase.HELD, MeetingPhase.MINUTES, MeetingPhase.CONFIRMED})
 
 
 @dataclass(frozen=True)
-class Item:
+class AgendaItemState:
     """The state of an agenda item; `about` is a thread's register number.
 
     `unannounced`: it was added after the notice was posted, so it may be discussed but not voted on.
@@ -94,7 +94,7 @@ class Seat:
 
 
 @dataclass(frozen=True)
-class Listed:
+class RollLineState:
     """A line on a meeting's roll; `affected` means that the agenda affects the person."""
 
     capacity: str
@@ -102,7 +102,7 @@ class Listed:
 
 
 @dataclass(frozen=True)
-class Invited:
+class InvitationState:
     """The invitation of an office holder or a unit, and its answer.
 
     `words` is the uuid of the sealed text of the answer.
@@ -115,7 +115,7 @@ class Invited:
 
 
 @dataclass(frozen=True)
-class Notice:
+class PostedNotice:
     """One posting of a meeting's notice: time, place and the SHA-256 of its photo."""
 
     posted_at: datetime
@@ -124,7 +124,7 @@ class Notice:
 
 
 @dataclass(frozen=True)
-class Objection:
+class ObjectionState:
     """An attendee's objection to the minutes; `text` is the uuid of the sealed text."""
 
     seat: str
@@ -134,7 +134,7 @@ class Objection:
 
 
 @dataclass(frozen=True)
-class Minutes:
+class MinutesState:
     """The current minutes: version, SHA-256 of the text, time of posting and signatures.
 
     `earlier` are the hashes of the versions before.
@@ -144,7 +144,7 @@ class Minutes:
     sha256: str
     posted_at: datetime
     earlier: tuple[str, ...] = ()
-    objections: Mapping[str, Objection] = field(default_factory=dict)
+    objections: Mapping[str, ObjectionState] = field(default_factory=dict)
     signed: frozenset[str] = frozenset()
     refused: frozenset[str] = frozenset()
 
@@ -158,7 +158,7 @@ class Annotation:
 
 
 @dataclass(frozen=True)
-class Broken:
+class AdjournedSitting:
     """A sitting that was adjourned for lack of a quorum."""
 
     sitting: int
@@ -169,14 +169,14 @@ class Broken:
 
 
 @dataclass(frozen=True)
-class Meeting:
+class MeetingState:
     """The state of a meeting, folded from its entries.
 
     `sitting` goes up each time the meeting is called again after lacking a quorum; seats of earlier
     sittings stay. `entitled` is the number of voters where nobody is listed by name.
     """
 
-    phase: Phase
+    phase: MeetingPhase
     kind: str
     title: str
     place: str
@@ -185,21 +185,21 @@ class Meeting:
     convenor: str = ""
     notice: str = ""
     summary: str = ""
-    items: Mapping[int, Item] = field(default_factory=dict)
+    items: Mapping[int, AgendaItemState] = field(default_factory=dict)
     seats: Mapping[str, Seat] = field(default_factory=dict)
     procedure: Procedure | None = None
     entitled: int = 0
-    roll: Mapping[str, Listed] = field(default_factory=dict)
-    invited: Mapping[str, Invited] = field(default_factory=dict)
-    notices: tuple[Notice, ...] = ()
+    roll: Mapping[str, RollLineState] = field(default_factory=dict)
+    invited: Mapping[str, InvitationState] = field(default_factory=dict)
+    notices: tuple[PostedNotice, ...] = ()
     sitting: int = 1
-    broken: tuple[Broken, ...] = ()
+    broken: tuple[AdjournedSitting, ...] = ()
     chair: str = ""
     opened_at: datetime | None = None
     closed_at: datetime | None = None
     material_by: date | None = None
     minutes_by: date | None = None
-    minutes: Minutes | None = None
+    minutes: MinutesState | None = None
     confirmed_at: datetime | None = None
     annotations: tuple[Annotation, ...] = ()
     urgent: str = ""  # why it is called at short notice
@@ -223,7 +223,7 @@ class Meeting:
         return dict(zip(self.sitting_seats, free, strict=False))
 
     @property
-    def unsettled(self) -> list[Item]:
+    def unsettled(self) -> list[AgendaItemState]:
         """List the agenda items that have no result yet."""
         return [item for item in self.items.values() if not item.disposition]
 
@@ -243,10 +243,10 @@ class Meeting:
 
         The list is empty once the minutes are posted or the meeting is cancelled.
         """
-        if self.phase in {Phase.MINUTES, Phase.CONFIRMED, Phase.CANCELLED}:
+        if self.phase in {MeetingPhase.MINUTES, MeetingPhase.CONFIRMED, MeetingPhase.CANCELLED}:
             return []
         found = [(one.begun_at, one.at) for one in self.broken]
         begun = self.opened_at or self.starts_at
-        if self.phase is Phase.HELD and begun is not None and self.closed_at is not None:
+        if self.phase is MeetingPhase.HELD and begun is not None and self.closed_at is not None:
             found.append((begun, self.closed_at))
         return found

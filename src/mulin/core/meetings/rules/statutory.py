@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import date
 from typing import Any
 
-from mulin.core.meetings.rules.laws import cite
+from mulin.core.meetings.rules.laws import format_citation
 from mulin.core.meetings.rules.procedure import CHANNELS, Procedure
 from mulin.core.meetings.rules.share import Share
 
@@ -16,12 +16,12 @@ HALF, TWO_THIRDS, THIRD, FIFTH = Share(1, 2, strictly=True), Share(2, 3), Share(
 ADULT, POSTING_DAYS = 18, 15
 
 
-def _cited(law: str, articles: dict[int, str]) -> dict[str, str]:
+def _build_figure_sources(law: str, articles: dict[int, str]) -> dict[str, str]:
     """Map each figure to its citation, given the figures that each article of a law sets."""
-    return {name: cite(law, article) for article, names in articles.items() for name in names.split()}
+    return {name: format_citation(law, article) for article, names in articles.items() for name in names.split()}
 
 
-def _like(other: Procedure, code: str, title: str, title_en: str, **facts: Any) -> Procedure:
+def _derive_procedure(other: Procedure, code: str, title: str, title_en: str, **facts: Any) -> Procedure:
     return replace(other, code=code, title=title, title_en=title_en, **facts)
 
 
@@ -44,7 +44,7 @@ _VOTING = Procedure(
 _CALLING = "convenes eligible least_age notice_days short_notice demand_share demand_representatives"
 _COUNTING = "quorum majority base"
 
-ASSEMBLY = _like(
+ASSEMBLY = _derive_procedure(
     _VOTING,
     "assembly",
     "居民会议（全体成年居民）",
@@ -58,18 +58,20 @@ ASSEMBLY = _like(
     demand_share=Share(1, 10),
     demand_representatives=THIRD,
     powers="all",
-    sources=_cited("residents", {26: _CALLING, 27: _COUNTING, 30: "powers", 34: "posting_days"}),
+    sources=_build_figure_sources("residents", {26: _CALLING, 27: _COUNTING, 30: "powers", 34: "posting_days"}),
 )
-VILLAGE_ASSEMBLY = _like(
+VILLAGE_ASSEMBLY = _derive_procedure(
     ASSEMBLY,
     "village_assembly",
     "村民会议（全体成年村民）",
     "Villagers' assembly (every adult)",
     held_in="village",
     every_months=12,
-    sources=_cited("villagers", {25: f"{_CALLING} every_months", 26: _COUNTING, 28: "powers", 35: "posting_days"}),
+    sources=_build_figure_sources(
+        "villagers", {25: f"{_CALLING} every_months", 26: _COUNTING, 28: "powers", 35: "posting_days"}
+    ),
 )
-DELEGATES = _like(
+DELEGATES = _derive_procedure(
     _VOTING,
     "delegates",
     "居民代表会议",
@@ -82,7 +84,7 @@ DELEGATES = _like(
     demand_representatives=FIFTH,
     every_months=6,
     powers="delegated",
-    sources=_cited(
+    sources=_build_figure_sources(
         "residents",
         {
             28: "convenes eligible representatives_share demand_representatives every_months",
@@ -92,7 +94,7 @@ DELEGATES = _like(
         },
     ),
 )
-VILLAGE_DELEGATES = _like(
+VILLAGE_DELEGATES = _derive_procedure(
     DELEGATES,
     "village_delegates",
     "村民代表会议",
@@ -100,7 +102,7 @@ VILLAGE_DELEGATES = _like(
     held_in="village",
     women_share=THIRD,
     every_months=3,
-    sources=_cited(
+    sources=_build_figure_sources(
         "villagers",
         {
             28: "powers",
@@ -110,7 +112,7 @@ VILLAGE_DELEGATES = _like(
         },
     ),
 )
-VILLAGE_GROUP = _like(
+VILLAGE_GROUP = _derive_procedure(
     _VOTING,
     "village_group",
     "村民小组会议（全体成年村民）",
@@ -121,9 +123,9 @@ VILLAGE_GROUP = _like(
     eligible="residents",
     least_age=ADULT,
     powers="everyday",
-    sources=_cited("villagers", {28: "powers", 32: f"eligible least_age {_COUNTING}"}),
+    sources=_build_figure_sources("villagers", {28: "powers", 32: f"eligible least_age {_COUNTING}"}),
 )
-OWNERS = _like(
+OWNERS = _derive_procedure(
     _VOTING,
     "owners",
     "业主大会",
@@ -137,10 +139,10 @@ OWNERS = _like(
     notice_days=15,
     demand_share=FIFTH,
     powers="owners",
-    sources=_cited("code", {278: f"eligible by_area powers {_COUNTING}"})
-    | _cited("property", {13: "demand_share", 14: "notice_days"}),
+    sources=_build_figure_sources("code", {278: f"eligible by_area powers {_COUNTING}"})
+    | _build_figure_sources("property", {13: "demand_share", 14: "notice_days"}),
 )
-MEMBER_ASSEMBLY = _like(
+MEMBER_ASSEMBLY = _derive_procedure(
     _VOTING,
     "member_assembly",
     "集体经济组织成员大会",
@@ -155,9 +157,11 @@ MEMBER_ASSEMBLY = _like(
     base="entitled",
     proxies=3,
     powers="collective",
-    sources=_cited("collectives", {26: "powers", 27: f"eligible notice_days {_COUNTING}", 46: "material_days"}),
+    sources=_build_figure_sources(
+        "collectives", {26: "powers", 27: f"eligible notice_days {_COUNTING}", 46: "material_days"}
+    ),
 )
-MEMBER_DELEGATES = _like(
+MEMBER_DELEGATES = _derive_procedure(
     MEMBER_ASSEMBLY,
     "member_delegates",
     "集体经济组织成员代表大会",
@@ -167,14 +171,16 @@ MEMBER_DELEGATES = _like(
     representatives_least=21,
     proxies=0,
     powers="collective_delegated",
-    sources=_cited("collectives", {28: "eligible representatives_least powers majority base", 46: "material_days"}),
+    sources=_build_figure_sources(
+        "collectives", {28: "eligible representatives_least powers majority base", 46: "material_days"}
+    ),
 )
 
 
-def _appraisal(body: Procedure, code: str, title: str, title_en: str, source: str) -> Procedure:
+def _derive_appraisal_procedure(body: Procedure, code: str, title: str, title_en: str, source: str) -> Procedure:
     """Build the procedure by which representatives appraise the committee; it passes no resolutions."""
     sources = {name: one for name, one in body.sources.items() if name != "majority"}
-    return _like(
+    return _derive_procedure(
         body,
         code,
         title,
@@ -193,7 +199,7 @@ def _appraisal(body: Procedure, code: str, title: str, title_en: str, source: st
 
 STATUTORY = (
     ASSEMBLY,
-    _like(
+    _derive_procedure(
         ASSEMBLY,
         "household_assembly",
         "居民会议（每户一位代表）",
@@ -201,15 +207,15 @@ STATUTORY = (
         eligible="households",
     ),
     DELEGATES,
-    _appraisal(
+    _derive_appraisal_procedure(
         DELEGATES,
         "yearly_appraisal",
         "居委会成员民主评议",
         "Yearly appraisal of the residents' committee",
-        cite("residents", 37),
+        format_citation("residents", 37),
     ),
     VILLAGE_ASSEMBLY,
-    _like(
+    _derive_procedure(
         VILLAGE_ASSEMBLY,
         "village_households",
         "村民会议（每户一位代表）",
@@ -218,22 +224,22 @@ STATUTORY = (
         quorum=TWO_THIRDS,
     ),
     VILLAGE_DELEGATES,
-    _appraisal(
+    _derive_appraisal_procedure(
         VILLAGE_DELEGATES,
         "village_appraisal",
         "村委会成员民主评议",
         "Yearly appraisal of the villagers' committee",
-        cite("villagers", 38),
+        format_citation("villagers", 38),
     ),
     VILLAGE_GROUP,
-    _like(
+    _derive_procedure(
         VILLAGE_GROUP,
         "group_households",
         "村民小组会议（每户一位代表）",
         "Village group meeting (one for each household)",
         eligible="households",
     ),
-    _like(
+    _derive_procedure(
         _VOTING,
         "supervisors",
         "居（村）务监督委员会会议",
@@ -242,10 +248,10 @@ STATUTORY = (
         convenes=("supervisors",),
         eligible="supervisors",
         powers="everyday",
-        sources=_cited("residents", {30: "powers", 36: "eligible"}),
+        sources=_build_figure_sources("residents", {30: "powers", 36: "eligible"}),
     ),
     OWNERS,
-    _like(
+    _derive_procedure(
         OWNERS,
         "owners_major",
         "业主大会（重大事项）",

@@ -9,11 +9,11 @@ from django.utils.translation import gettext as _
 
 from mulin.core.meetings.rules.procedure import Procedure
 from mulin.core.meetings.rules.share import Share
-from mulin.core.refusals import Refusal, need
+from mulin.core.refusals import Refusal, require
 
 
 @dataclass(frozen=True)
-class Count:
+class ChannelCount:
     """The votes cast by one method (hand, paper, secret); `issued` is the number of ballots handed out.
 
     At an owners' meeting `area` is the floor area of those who voted and `area_yes` of those in favour, in hundredths
@@ -36,12 +36,12 @@ class Count:
 
 
 @dataclass(frozen=True)
-class Tally:
+class MotionTally:
     """All vote counts of one motion; `present` is the number of voters present, less those recused."""
 
     entitled: int
     present: int
-    counts: tuple[Count, ...]
+    counts: tuple[ChannelCount, ...]
     area: int = 0  # of all owners
 
     @property
@@ -71,7 +71,7 @@ class Tally:
 
 
 @dataclass(frozen=True)
-class Verdict:
+class MotionVerdict:
     """A motion's outcome: whether it passed, the votes needed, out of how many, and a sentence saying so."""
 
     ok: bool
@@ -80,7 +80,7 @@ class Verdict:
     words: str
 
 
-def check(procedure: Procedure, tally: Tally) -> None:
+def require_plausible_tally(procedure: Procedure, tally: MotionTally) -> None:
     """Refuse vote counts that are impossible or that the procedure does not allow."""
     if procedure.majority is None:
         raise Refusal(_("按“%(title)s”的规程，这个会不表决。") % {"title": procedure.name})
@@ -106,7 +106,7 @@ def check(procedure: Procedure, tally: Tally) -> None:
         raise Refusal(_("发出 %(votes)s 张，多于在场有表决权的 %(present)s 人，请重新清点。") % facts)
 
 
-def _by_area(quorum: Share, majority: Share, tally: Tally) -> tuple[bool, str]:
+def _evaluate_owners_vote(quorum: Share, majority: Share, tally: MotionTally) -> tuple[bool, str]:
     """Check an owners' vote for turnout by head and area and for a majority by area (Civil Code, article 278)."""
     area, yes = sum(one.area for one in tally.counts), sum(one.area_yes for one in tally.counts)
     areas = {
@@ -117,9 +117,9 @@ def _by_area(quorum: Share, majority: Share, tally: Tally) -> tuple[bool, str]:
         "needed": majority.least(area),
     }
     facts = {name: Decimal(value) / 100 for name, value in areas.items()} | {"people": quorum.least(tally.entitled)}
-    need(0 < area <= tally.area, _("请写参与表决的面积，不能多于全体业主的 %(all)s 平方米。") % facts)
+    require(0 < area <= tally.area, _("请写参与表决的面积，不能多于全体业主的 %(all)s 平方米。") % facts)
     fits = 0 <= yes <= area and bool(yes) == bool(tally.yes) and (yes == area) == (tally.yes == tally.returned)
-    need(fits, _("赞成的面积和票数对不上，请重新加一遍。"))
+    require(fits, _("赞成的面积和票数对不上，请重新加一遍。"))
     took_part = quorum.reached(tally.returned, tally.entitled) and quorum.reached(area, tally.area)
     words = _("；参与的面积 %(area)s 平方米，赞成 %(yes)s，至少要 %(needed)s")
     if not took_part:
@@ -127,9 +127,9 @@ def _by_area(quorum: Share, majority: Share, tally: Tally) -> tuple[bool, str]:
     return took_part and majority.reached(yes, area), words % facts
 
 
-def passed(procedure: Procedure, tally: Tally) -> Verdict:
+def compute_motion_verdict(procedure: Procedure, tally: MotionTally) -> MotionVerdict:
     """Decide whether a motion passed under a procedure, with the figures that show it."""
-    check(procedure, tally)
+    require_plausible_tally(procedure, tally)
     share = procedure.majority
     assert share is not None  # noqa: S101  check has refused
     of = {"present": tally.present, "entitled": tally.entitled, "cast": tally.valid, "returned": tally.returned}[
@@ -145,10 +145,10 @@ def passed(procedure: Procedure, tally: Tally) -> Verdict:
     }[procedure.base] % facts
     votes = _("赞成 %(yes)s，反对 %(no)s，弃权 %(abstain)s；至少要 %(needed)s 票赞成") % facts
     if procedure.by_area and procedure.quorum:
-        enough, words = _by_area(procedure.quorum, share, tally)
+        enough, words = _evaluate_owners_vote(procedure.quorum, share, tally)
         ok, votes = ok and enough, votes + words
     result = _("通过") if ok else _("没有通过")
-    return Verdict(
+    return MotionVerdict(
         ok,
         needed,
         of,

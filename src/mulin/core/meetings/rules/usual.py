@@ -11,62 +11,62 @@ from dataclasses import replace
 
 from django.utils.translation import gettext_noop
 
-from mulin.core.meetings.rules.laws import cite
+from mulin.core.meetings.rules.laws import format_citation
 from mulin.core.meetings.rules.procedure import UNVERIFIED, Procedure
 from mulin.core.meetings.rules.share import Share
 from mulin.core.meetings.rules.statutory import EDITION, HALF, POSTING_DAYS, SINCE, STATUTORY, THIRD, TWO_THIRDS
 
-EVERY_WAY = ("hand", "paper", "secret")
-NEIGHBOURS = ("committee", "branch", "office")
+ALL_VOTING_METHODS = ("hand", "paper", "secret")
+COMMUNITY_CONVENORS = ("committee", "branch", "office")
 PARTY = ("branch", "office")
 
 WENLING = gettext_noop("温岭松门镇 1999 年以来民主恳谈会的做法（不是法规）")
 NANTANG = gettext_noop("南塘、文华社区所用罗伯特议事规则的做法（不是法规）")
 SHANGHAI = gettext_noop("上海市居民委员会工作条例第十六、十七、二十三条（2020 年文本）")
-CONSULTING = cite("residents", 32)
+CONSULTING = format_citation("residents", 32)
 
 _DEBATE = {"speech_seconds": 120, "speeches_each": 2, "alternate": True, "neutral_chair": True}
 _DEBATED = dict.fromkeys(_DEBATE, NANTANG)
 
 
-def _procedure(
+def _build_shipped_procedure(
     code: str, title: str, title_en: str, kind: str, *, sources: Mapping[str, str] | None = None, **facts: object
 ) -> Procedure:
     return Procedure(code, SINCE, title, title_en, kind, edition=EDITION, sources=sources or {}, **facts)  # type: ignore[arg-type]
 
 
-TALK = _procedure(
+TALK = _build_shipped_procedure(
     "talk",
     "民生恳谈会",
     "Residents' forum",
     "talk",
     phase="talk",
-    convenes=NEIGHBOURS,
+    convenes=COMMUNITY_CONVENORS,
     notice_days=3,
     speech_seconds=180,
     summary_days=7,
     sources={"convenes": CONSULTING, "eligible": WENLING, "majority": WENLING},
 )
-COUNCIL = _procedure(
+COUNCIL = _build_shipped_procedure(
     "council",
     "居民议事会",
     "Residents' council",
     "council",
     phase="decide",
-    convenes=NEIGHBOURS,
+    convenes=COMMUNITY_CONVENORS,
     eligible="members",
     notice_days=3,
     material_days=2,
     quorum=TWO_THIRDS,
     majority=HALF,
-    channels=EVERY_WAY,
+    channels=ALL_VOTING_METHODS,
     summary_days=7,
     posting_days=POSTING_DAYS,
     powers="everyday",
     sources={
         "convenes": CONSULTING,
-        "powers": cite("residents", 30),
-        "posting_days": cite("residents", 34),
+        "powers": format_citation("residents", 30),
+        "posting_days": format_citation("residents", 34),
         "notice_days": UNVERIFIED,
         "material_days": UNVERIFIED,
         "quorum": UNVERIFIED,
@@ -74,19 +74,19 @@ COUNCIL = _procedure(
     },
     **_DEBATE,
 )
-APPRAISAL = _procedure(
+APPRAISAL = _build_shipped_procedure(
     "appraisal",
     "居民评议会",
     "Review meeting",
     "appraisal",
     phase="appraise",
-    convenes=NEIGHBOURS,
+    convenes=COMMUNITY_CONVENORS,
     eligible="affected",
     notice_days=3,
     summary_days=7,
     sources={"eligible": SHANGHAI, "convenes": SHANGHAI},
 )
-MAJOR_HEARING = _procedure(
+MAJOR_HEARING = _build_shipped_procedure(
     "major_hearing",
     "重大事项听证会",
     "Hearing on a major matter",
@@ -108,18 +108,18 @@ MAJOR_HEARING = _procedure(
         **dict.fromkeys(
             ("notice_days", "quorum", "representatives_least", "affected_share", "answer_opinions"), UNVERIFIED
         ),
-        "material_days": cite("decisions", 16),
-        "summary_days": cite("land", 17, binds=False),
+        "material_days": format_citation("decisions", 16),
+        "summary_days": format_citation("land", 17, binds=False),
     },
 )
-USUAL = (
-    _procedure(
+DEFAULT_PROCEDURES = (
+    _build_shipped_procedure(
         "three_meetings", "三会：恳谈、议事、评议", "The three meetings", "talk", steps=("talk", "council", "appraisal")
     ),
     TALK,
     COUNCIL,
     APPRAISAL,
-    _procedure(
+    _build_shipped_procedure(
         "hearing",
         "居民听证会",
         "Residents' hearing",
@@ -135,7 +135,7 @@ USUAL = (
         speech_seconds=180,
         summary_days=7,
         working=("summary_days",),
-        sources={"convenes": CONSULTING, "material_days": cite("decisions", 16, binds=False)},
+        sources={"convenes": CONSULTING, "material_days": format_citation("decisions", 16, binds=False)},
     ),
     MAJOR_HEARING,
     replace(
@@ -148,12 +148,12 @@ USUAL = (
         working=("material_days", "summary_days"),
         sources={
             **MAJOR_HEARING.sources,
-            "notice_days": cite("land", 13),
-            "material_days": cite("land", 15),
-            "summary_days": cite("land", 17),
+            "notice_days": format_citation("land", 13),
+            "material_days": format_citation("land", 15),
+            "summary_days": format_citation("land", 17),
         },
     ),
-    _procedure(
+    _build_shipped_procedure(
         "mediation",
         "协调会",
         "Mediation",
@@ -163,16 +163,16 @@ USUAL = (
         notice_days=1,
         summary_days=3,
         consent=True,
-        sources={"convenes": SHANGHAI, "consent": cite("mediation", 17, 23)},
+        sources={"convenes": SHANGHAI, "consent": format_citation("mediation", 17, 23)},
     ),
-    _procedure(
+    _build_shipped_procedure(
         "party_three",
         "党务公开三会：恳谈、议事、评议",
         "The three open party meetings",
         "talk",
         steps=("party_talk", "party_council", "party_appraisal"),
     ),
-    _procedure(
+    _build_shipped_procedure(
         "party_talk",
         "党员恳谈会",
         "Members' forum",
@@ -184,7 +184,7 @@ USUAL = (
         speech_seconds=180,
         summary_days=7,
     ),
-    _procedure(
+    _build_shipped_procedure(
         "party_council",
         "党员议事会",
         "Members' council",
@@ -196,14 +196,14 @@ USUAL = (
         quorum=TWO_THIRDS,
         majority=HALF,
         base="entitled",
-        channels=EVERY_WAY,
+        channels=ALL_VOTING_METHODS,
         summary_days=7,
         posting_days=7,
         powers="advises",
         sources={"quorum": UNVERIFIED, "majority": UNVERIFIED, "base": UNVERIFIED, **_DEBATED},
         **_DEBATE,
     ),
-    _procedure(
+    _build_shipped_procedure(
         "party_appraisal",
         "党员评议会",
         "Members' review meeting",
@@ -215,7 +215,7 @@ USUAL = (
         summary_days=7,
     ),
     *STATUTORY,
-    _procedure(
+    _build_shipped_procedure(
         "four_steps",
         "四议两公开",
         "Four discussions, two public notices",
@@ -223,7 +223,7 @@ USUAL = (
         steps=("branch_proposes", "committees_discuss", "members_review", "village_delegates"),
         sources={"steps": UNVERIFIED},
     ),
-    _procedure(
+    _build_shipped_procedure(
         "branch_proposes",
         "党支部提议",
         "The Party branch makes a proposal",
@@ -233,13 +233,13 @@ USUAL = (
         eligible="party",
         quorum=Share(1, 2),
         base="entitled",
-        sources=dict.fromkeys(("quorum", "majority", "base"), cite("branches", 11)),
+        sources=dict.fromkeys(("quorum", "majority", "base"), format_citation("branches", 11)),
         majority=HALF,
-        channels=EVERY_WAY,
+        channels=ALL_VOTING_METHODS,
         posting_days=7,
         powers="advises",
     ),
-    _procedure(
+    _build_shipped_procedure(
         "committees_discuss",
         "村“两委”商议",
         "Both committees discuss it",
@@ -249,12 +249,12 @@ USUAL = (
         eligible="members",
         quorum=HALF,
         majority=HALF,
-        channels=EVERY_WAY,
+        channels=ALL_VOTING_METHODS,
         posting_days=POSTING_DAYS,
         powers="advises",
-        sources={"posting_days": cite("villagers", 35)},
+        sources={"posting_days": format_citation("villagers", 35)},
     ),
-    _procedure(
+    _build_shipped_procedure(
         "members_review",
         "党员大会审议",
         "Party members review it",
@@ -266,10 +266,14 @@ USUAL = (
         quorum=TWO_THIRDS,
         majority=HALF,
         base="entitled",
-        channels=EVERY_WAY,
+        channels=ALL_VOTING_METHODS,
         posting_days=7,
         powers="advises",
-        sources={"quorum": UNVERIFIED, "majority": cite("branches", 11), "base": cite("branches", 11)},
+        sources={
+            "quorum": UNVERIFIED,
+            "majority": format_citation("branches", 11),
+            "base": format_citation("branches", 11),
+        },
     ),
 )
-SHIPPED = {one.code: one for one in USUAL}
+SHIPPED = {one.code: one for one in DEFAULT_PROCEDURES}

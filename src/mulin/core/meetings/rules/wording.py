@@ -9,14 +9,14 @@ from datetime import date
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
-from mulin.core.meetings.rules.laws import citation
+from mulin.core.meetings.rules.laws import parse_citation
 from mulin.core.meetings.rules.powers import SUBJECTS
 from mulin.core.meetings.rules.procedure import LOCAL, UNVERIFIED, Procedure
 from mulin.core.meetings.rules.share import Share
 from mulin.core.meetings.rules.statutory import SINCE
 from mulin.core.meetings.rules.usual import SHIPPED
 
-WHO = {
+ELIGIBILITY_LABELS = {
     "anyone": gettext_lazy("谁都可以来"),
     "residents": gettext_lazy("成年居民（村民）"),
     "households": gettext_lazy("每户一位"),
@@ -30,7 +30,7 @@ WHO = {
     "party": gettext_lazy("党员"),
     "affected": gettext_lazy("这件事牵涉到的人"),
 }
-HOSTS = {
+CONVENOR_LABELS = {
     "committee": gettext_lazy("居（村）委会"),
     "branch": gettext_lazy("党支部"),
     "supervisors": gettext_lazy("居（村）务监督委员会"),
@@ -40,7 +40,7 @@ HOSTS = {
     "office": gettext_lazy("街道办事处"),
 }
 CHANNEL = {"hand": gettext_lazy("举手"), "paper": gettext_lazy("书面票"), "secret": gettext_lazy("无记名票")}
-OF = {
+MAJORITY_BASE_LABELS = {
     "present": gettext_lazy("在场有表决权的人"),
     "entitled": gettext_lazy("应到的人"),
     "cast": gettext_lazy("有效票"),
@@ -62,7 +62,7 @@ _SHARES = {(1, 2): gettext_lazy("一半"), (1, 3): gettext_lazy("三分之一"),
 
 
 @dataclass(frozen=True)
-class Figure:
+class ProcedureFigure:
     """One rule of a procedure for display; `source` is empty if set locally, `checked` if the source was read."""
 
     name: str
@@ -79,26 +79,26 @@ class Figure:
         return (self.source or _("本地定的")) if self.checked else _("没有对过原文")
 
 
-def share_words(share: Share) -> str:
+def describe_share(share: Share) -> str:
     """Describe a required share as "at least" or "more than" a fraction.
 
-    >>> share_words(Share(4, 5))
+    >>> describe_share(Share(4, 5))
     '至少 4/5'
     """
     words = _SHARES.get((share.of, share.out_of), f"{share.of}/{share.out_of}")
-    return (_("超过%(share)s") if share.strictly else _("至少%(share)s")) % {"share": _spaced(str(words))}
+    return (_("超过%(share)s") if share.strictly else _("至少%(share)s")) % {"share": _pad_leading_digit(str(words))}
 
 
-def _spaced(words: str) -> str:
+def _pad_leading_digit(words: str) -> str:
     return f" {words}" if words[0].isdigit() else words
 
 
-def hosts(procedure: Procedure) -> str:
+def describe_convenors(procedure: Procedure) -> str:
     """Return the kinds of organisation that may convene a meeting under a procedure, as text."""
-    return _("、").join(str(HOSTS[kind]) for kind in procedure.convenes)
+    return _("、").join(str(CONVENOR_LABELS[kind]) for kind in procedure.convenes)
 
 
-def days_words(procedure: Procedure, name: str) -> str:
+def describe_day_count(procedure: Procedure, name: str) -> str:
     """Describe one of a procedure's periods in days or working days."""
     count = getattr(procedure, name)
     if name in procedure.working:
@@ -106,22 +106,25 @@ def days_words(procedure: Procedure, name: str) -> str:
     return ngettext("%(count)s 天", "%(count)s 天", count) % {"count": count}
 
 
-def _deciding(procedure: Procedure) -> str:
+def _describe_majority_rule(procedure: Procedure) -> str:
     if procedure.majority is None:
         return _("不表决")
-    return _("%(of)s%(share)s赞成") % {"of": OF[procedure.base], "share": share_words(procedure.majority)}
+    return _("%(of)s%(share)s赞成") % {
+        "of": MAJORITY_BASE_LABELS[procedure.base],
+        "share": describe_share(procedure.majority),
+    }
 
 
-def speech_minutes(procedure: Procedure) -> str:
+def format_speaking_time(procedure: Procedure) -> str:
     """Format a procedure's speaking time in minutes, with seconds if there are any."""
     minutes, seconds = divmod(procedure.speech_seconds, 60)
     return f"{minutes}:{seconds:02}" if seconds else str(minutes)
 
 
-def _speaking(procedure: Procedure) -> str:
+def _describe_speaking_rules(procedure: Procedure) -> str:
     parts = []
     if procedure.speech_seconds:
-        parts.append(_("每次 %(time)s 分钟") % {"time": speech_minutes(procedure)})
+        parts.append(_("每次 %(time)s 分钟") % {"time": format_speaking_time(procedure)})
     if procedure.alternate:
         parts.append(_("赞成的、反对的轮着说"))
     if procedure.neutral_chair:
@@ -129,41 +132,57 @@ def _speaking(procedure: Procedure) -> str:
     return _("，").join(parts)
 
 
-def _share(name: str) -> Callable[[Procedure], str]:
-    return lambda one: share_words(getattr(one, name)) if getattr(one, name) else ""
+def _make_share_describer(name: str) -> Callable[[Procedure], str]:
+    return lambda one: describe_share(getattr(one, name)) if getattr(one, name) else ""
 
 
-def _when(name: str, words: object) -> Callable[[Procedure], str]:
+def _make_optional_describer(name: str, words: object) -> Callable[[Procedure], str]:
     """Return a function that gives the text if a procedure has that field set; `n` stands for its value."""
     return lambda one: str(words) % {"n": getattr(one, name)} if getattr(one, name) else ""
 
 
 _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
-    ("convenes", gettext_lazy("谁来召集"), hosts),
-    ("eligible", gettext_lazy("谁来议"), lambda one: str(WHO[one.eligible])),
-    ("least_age", gettext_lazy("年龄"), _when("least_age", gettext_lazy("满 %(n)s 周岁"))),
-    ("representatives_share", gettext_lazy("组成人员里的代表"), _share("representatives_share")),
-    ("women_share", gettext_lazy("组成人员里的妇女代表"), _share("women_share")),
+    ("convenes", gettext_lazy("谁来召集"), describe_convenors),
+    ("eligible", gettext_lazy("谁来议"), lambda one: str(ELIGIBILITY_LABELS[one.eligible])),
+    ("least_age", gettext_lazy("年龄"), _make_optional_describer("least_age", gettext_lazy("满 %(n)s 周岁"))),
+    ("representatives_share", gettext_lazy("组成人员里的代表"), _make_share_describer("representatives_share")),
+    ("women_share", gettext_lazy("组成人员里的妇女代表"), _make_share_describer("women_share")),
     ("powers", gettext_lazy("能定什么"), lambda one: str(POWERS.get(one.powers, ""))),
-    ("consent", gettext_lazy("自愿"), _when("consent", gettext_lazy("各方都同意调解、接受调解员、同意公开，才能开"))),
+    (
+        "consent",
+        gettext_lazy("自愿"),
+        _make_optional_describer("consent", gettext_lazy("各方都同意调解、接受调解员、同意公开，才能开")),
+    ),
     (
         "supervisor_chairs",
         gettext_lazy("民主评议"),
-        _when("supervisor_chairs", gettext_lazy("监督委员会主持；连续两次不称职，职务终止")),
+        _make_optional_describer("supervisor_chairs", gettext_lazy("监督委员会主持；连续两次不称职，职务终止")),
     ),
-    ("every_months", gettext_lazy("多久开一次"), _when("every_months", gettext_lazy("每 %(n)s 个月至少一次"))),
-    ("demand_share", gettext_lazy("多少人提议就要开"), _share("demand_share")),
-    ("demand_representatives", gettext_lazy("多少代表提议就要开"), _share("demand_representatives")),
+    (
+        "every_months",
+        gettext_lazy("多久开一次"),
+        _make_optional_describer("every_months", gettext_lazy("每 %(n)s 个月至少一次")),
+    ),
+    ("demand_share", gettext_lazy("多少人提议就要开"), _make_share_describer("demand_share")),
+    ("demand_representatives", gettext_lazy("多少代表提议就要开"), _make_share_describer("demand_representatives")),
     (
         "notice_days",
         gettext_lazy("贴通知"),
-        lambda one: _("提前 %(days)s贴出") % {"days": days_words(one, "notice_days")} if one.notice_days else "",
+        lambda one: (
+            _("提前 %(days)s贴出") % {"days": describe_day_count(one, "notice_days")} if one.notice_days else ""
+        ),
     ),
-    ("short_notice", gettext_lazy("临时通知"), _when("short_notice", gettext_lazy("遇有特殊情况可以临时通知"))),
+    (
+        "short_notice",
+        gettext_lazy("临时通知"),
+        _make_optional_describer("short_notice", gettext_lazy("遇有特殊情况可以临时通知")),
+    ),
     (
         "material_days",
         gettext_lazy("材料"),
-        lambda one: _("提前 %(days)s送到") % {"days": days_words(one, "material_days")} if one.material_days else "",
+        lambda one: (
+            _("提前 %(days)s送到") % {"days": describe_day_count(one, "material_days")} if one.material_days else ""
+        ),
     ),
     (
         "representatives_least",
@@ -173,17 +192,21 @@ _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
     (
         "affected_share",
         gettext_lazy("代表里牵涉到的人"),
-        _share("affected_share"),
+        _make_share_describer("affected_share"),
     ),
     (
         "quorum",
         gettext_lazy("到多少人才算数"),
-        lambda one: _("应到的人%(share)s") % {"share": share_words(one.quorum)} if one.quorum else _("没有要求"),
+        lambda one: _("应到的人%(share)s") % {"share": describe_share(one.quorum)} if one.quorum else _("没有要求"),
     ),
-    ("majority", gettext_lazy("怎样算通过"), _deciding),
-    ("by_area", gettext_lazy("专有部分面积"), _when("by_area", gettext_lazy("参与的、赞成的，按人数和按面积都要够"))),
+    ("majority", gettext_lazy("怎样算通过"), _describe_majority_rule),
+    (
+        "by_area",
+        gettext_lazy("专有部分面积"),
+        _make_optional_describer("by_area", gettext_lazy("参与的、赞成的，按人数和按面积都要够")),
+    ),
     ("channels", gettext_lazy("怎么表决"), lambda one: _("、").join(str(CHANNEL[way]) for way in one.channels)),
-    ("speech_seconds", gettext_lazy("发言"), _speaking),
+    ("speech_seconds", gettext_lazy("发言"), _describe_speaking_rules),
     (
         "speeches_each",
         gettext_lazy("每人最多说几次"),
@@ -202,17 +225,19 @@ _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
     (
         "summary_days",
         gettext_lazy("纪要"),
-        lambda one: _("散会后 %(days)s内公布") % {"days": days_words(one, "summary_days")} if one.summary_days else "",
+        lambda one: (
+            _("散会后 %(days)s内公布") % {"days": describe_day_count(one, "summary_days")} if one.summary_days else ""
+        ),
     ),
     (
         "posting_days",
         gettext_lazy("决议"),
-        lambda one: _("公示 %(days)s") % {"days": days_words(one, "posting_days")} if one.posting_days else "",
+        lambda one: _("公示 %(days)s") % {"days": describe_day_count(one, "posting_days")} if one.posting_days else "",
     ),
 )
 
 
-def _set_on(procedure: Procedure, name: str, earlier: Sequence[Procedure]) -> date | None:
+def _find_figure_start_date(procedure: Procedure, name: str, earlier: Sequence[Procedure]) -> date | None:
     """Return the day since which a figure has had its value, or None if it never changed."""
     for other in earlier:
         if getattr(other, name) != getattr(procedure, name):
@@ -221,30 +246,34 @@ def _set_on(procedure: Procedure, name: str, earlier: Sequence[Procedure]) -> da
     return None if procedure.starts_on == SINCE else procedure.starts_on
 
 
-def figures(procedure: Procedure, earlier: Sequence[Procedure] = ()) -> Iterator[Figure]:
+def list_procedure_figures(procedure: Procedure, earlier: Sequence[Procedure] = ()) -> Iterator[ProcedureFigure]:
     """Yield a procedure's rules for display, in the order they apply; `earlier` versions come newest first."""
     for name, title, words in _FIGURES:
         said = words(procedure)
         if said:
             source = procedure.source(name)
-            if cited := citation(source):
-                yield Figure(name, str(title), said, str(cited), checked=True, binds=cited.binds, since=cited.law.since)
+            if cited := parse_citation(source):
+                yield ProcedureFigure(
+                    name, str(title), said, str(cited), checked=True, binds=cited.binds, since=cited.law.since
+                )
                 continue
             checked = not source.startswith(UNVERIFIED)
             shown = _(source) if checked and source != LOCAL else ""
-            law = citation(SHIPPED.get(procedure.code, procedure).source(name))
+            law = parse_citation(SHIPPED.get(procedure.code, procedure).source(name))
             binds = bool(shown and procedure.edition and law and law.binds)  # a stricter local figure
             if binds:
                 shown = f"{shown} · {law}"
-            yield Figure(name, str(title), said, shown, checked, binds, _set_on(procedure, name, earlier))
+            yield ProcedureFigure(
+                name, str(title), said, shown, checked, binds, _find_figure_start_date(procedure, name, earlier)
+            )
 
 
-def in_short(procedure: Procedure) -> str:
+def summarize_procedure(procedure: Procedure) -> str:
     """Summarise a procedure in one line: who votes, notice period, quorum and majority."""
-    parts = [str(WHO[procedure.eligible])]
+    parts = [str(ELIGIBILITY_LABELS[procedure.eligible])]
     if procedure.notice_days:
-        parts.append(_("提前 %(days)s通知") % {"days": days_words(procedure, "notice_days")})
+        parts.append(_("提前 %(days)s通知") % {"days": describe_day_count(procedure, "notice_days")})
     if procedure.quorum:
-        parts.append(_("应到的人%(share)s到场") % {"share": share_words(procedure.quorum)})
-    parts.append(_deciding(procedure))
+        parts.append(_("应到的人%(share)s到场") % {"share": describe_share(procedure.quorum)})
+    parts.append(_describe_majority_rule(procedure))
     return " · ".join(parts)

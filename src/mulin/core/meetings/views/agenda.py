@@ -13,38 +13,41 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core.meetings import actions, queries
-from mulin.core.meetings.actions.posting import NOTICE, material_role
-from mulin.core.meetings.forms.calling import ItemForm, StrikeForm
-from mulin.core.meetings.forms.preparing import MaterialForm, PostedForm
-from mulin.core.meetings.views.asked import kept
-from mulin.core.meetings.views.record import build_subject
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
+from mulin.core.meetings.actions.posting import NOTICE, format_material_role
+from mulin.core.meetings.forms.calling import AgendaItemForm, RemoveAgendaItemForm
+from mulin.core.meetings.forms.preparing import MaterialForm, NoticePostedForm
+from mulin.core.meetings.views.asked import get_managed_meeting_or_404
+from mulin.core.meetings.views.record import build_meeting_subject
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action, serve_action
-from mulin.core.workbench.action_pages import requested_action
+from mulin.core.workbench.action_pages import get_requested_action
 
 ITEM_INTRO = "meetings/item_intro.html"
 
 
-@page(verb="meeting.call", post=True)
-def add_item(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb="meeting.call", post=True)
+def create_agenda_item(request: Request, number: str) -> HttpResponse:
     """Show and handle the form that adds an item to a meeting's agenda."""
-    row = kept(request, number)
+    row = get_managed_meeting_or_404(request, number)
     action = Action(
         _("新增议题"),
-        lambda form: actions.add_item(number=number, by=request.viewer, now=timezone.now(), **form.cleaned_data),
-        partial(ItemForm, procedure=bool(row.procedure)),
+        lambda form: actions.add_agenda_item(number=number, by=request.viewer, now=timezone.now(), **form.cleaned_data),
+        partial(AgendaItemForm, procedure=bool(row.procedure)),
         note=_("议题会公开，请不要写居民姓名。通知张贴以后新增的议题只能讨论，不能表决。"),
         success=_("议题已新增。"),
     )
-    return serve_action(request, build_subject(row), action)
+    return serve_action(request, build_meeting_subject(row), action)
 
 
-@page(verb="meeting.call", post=True)
-def correct_item(request: Request, number: str, order: int) -> HttpResponse:
+@declare_page_access(verb="meeting.call", post=True)
+def edit_agenda_item(request: Request, number: str, order: int) -> HttpResponse:
     """Change an agenda item, or with `?do=strike` take it off the agenda."""
-    row, by, now = kept(request, number), request.viewer, timezone.now()
-    state, striking = queries.state(row), requested_action(request) == "strike" or "reason" in request.POST
+    row, by, now = get_managed_meeting_or_404(request, number), request.viewer, timezone.now()
+    state, striking = (
+        queries.load_meeting_state(row),
+        get_requested_action(request) == "strike" or "reason" in request.POST,
+    )
     item = state.items.get(order)
     if item is None:
         if striking:  # pressed twice
@@ -52,39 +55,41 @@ def correct_item(request: Request, number: str, order: int) -> HttpResponse:
         raise Http404
 
     def save_change(form: forms.Form) -> None:
-        act = actions.strike_item if striking else actions.correct_item
+        act = actions.remove_agenda_item if striking else actions.correct_agenda_item
         act(number=number, order=order, by=by, now=now, **form.cleaned_data)
         if state.notices:
             messages.warning(request, _("墙上的通知还是原来的，请重新印了贴出去。"))
 
     if striking:
         note = _("原因会公开。只为这项议题邀请的人会收到不必参会的通知。")
-        action = Action(_("删除议题"), save_change, StrikeForm, note=note, success=_("议题已删除。"), intro=ITEM_INTRO)
+        action = Action(
+            _("删除议题"), save_change, RemoveAgendaItemForm, note=note, success=_("议题已删除。"), intro=ITEM_INTRO
+        )
     else:
-        form = partial(ItemForm, procedure=bool(row.procedure), initial=vars(item))
+        form = partial(AgendaItemForm, procedure=bool(row.procedure), initial=vars(item))
         note = _("修改前后的内容都会留在公开台账。")
         action = Action(_("修改议题"), save_change, form, note=note, button=_("保存"), intro=ITEM_INTRO)
-    return serve_action(request, build_subject(row, lambda: {"item": item, "striking": striking}), action)
+    return serve_action(request, build_meeting_subject(row, lambda: {"item": item, "striking": striking}), action)
 
 
-@page(verb="meeting.call", post=True)
-def send_material(request: Request, number: str, order: int) -> HttpResponse:
+@declare_page_access(verb="meeting.call", post=True)
+def upload_item_material(request: Request, number: str, order: int) -> HttpResponse:
     """Show and handle the form that publishes an agenda item's reading material."""
-    row, by, now = kept(request, number), request.viewer, timezone.now()
-    state = queries.state(row)
+    row, by, now = get_managed_meeting_or_404(request, number), request.viewer, timezone.now()
+    state = queries.load_meeting_state(row)
     if order not in state.items:
         raise Http404
 
     def send(form: MaterialForm) -> None:
         file = form.cleaned_data.pop("file")
         files = [file.read()] if file else []
-        actions.send_material(number=number, order=order, files=files, by=by, now=now, **form.cleaned_data)
+        actions.publish_item_material(number=number, order=order, files=files, by=by, now=now, **form.cleaned_data)
 
     def list_context() -> dict[str, Any]:
         return {
             "item": state.items[order],
-            "late": state.material_by is not None and local_day(now) > state.material_by,
-            "files": list(row.thread.attachments.filter(role=material_role(order)).order_by("pk")),
+            "late": state.material_by is not None and to_local_date(now) > state.material_by,
+            "files": list(row.thread.attachments.filter(role=format_material_role(order)).order_by("pk")),
         }
 
     action = Action(
@@ -96,34 +101,36 @@ def send_material(request: Request, number: str, order: int) -> HttpResponse:
         intro="meetings/material_intro.html",
         draft=f"material-{number}-{order}",
     )
-    return serve_action(request, build_subject(row, list_context, facts="meetings/material_facts.html"), action)
+    return serve_action(request, build_meeting_subject(row, list_context, facts="meetings/material_facts.html"), action)
 
 
-@page(verb="meeting.call", post=True)
-def post_notice(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb="meeting.call", post=True)
+def enter_notice_posting(request: Request, number: str) -> HttpResponse:
     """Show and handle the form that records when and where a meeting's notice was posted, with a photo."""
-    row, by, now = kept(request, number), request.viewer, timezone.now()
+    row, by, now = get_managed_meeting_or_404(request, number), request.viewer, timezone.now()
 
-    def post(form: PostedForm) -> None:
+    def post(form: NoticePostedForm) -> None:
         photo = form.cleaned_data.pop("photo")
-        actions.post_notice(number=number, photo=photo.read() if photo else None, by=by, now=now, **form.cleaned_data)
+        actions.record_notice_posted(
+            number=number, photo=photo.read() if photo else None, by=by, now=now, **form.cleaned_data
+        )
 
     def list_context() -> dict[str, Any]:
-        plan = queries.plan(row, now=now)
+        plan = queries.build_meeting_progress(row, now=now)
         photos = {one.sha256: one for one in row.thread.attachments.filter(role=NOTICE)}
         return {
             "plan": plan,
-            "against": [] if plan.state.notices else queries.findings(plan.state, "notice", now),
+            "against": [] if plan.state.notices else queries.list_procedure_violations(plan.state, "notice", now),
             "notices": [(one, photos.get(one.photo)) for one in plan.state.notices],
         }
 
     action = Action(
         _("张贴通知"),
         post,
-        partial(PostedForm, initial={"posted_at": now}),
+        partial(NoticePostedForm, initial={"posted_at": now}),
         note=_("张贴的时间、位置和照片会公开。通知期从张贴当天算起。"),
         success=_("已登记张贴。"),
         button=_("登记张贴"),
         intro="meetings/notice_intro.html",
     )
-    return serve_action(request, build_subject(row, list_context, facts="meetings/notice_facts.html"), action)
+    return serve_action(request, build_meeting_subject(row, list_context, facts="meetings/notice_facts.html"), action)

@@ -11,8 +11,8 @@ from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.core.records import entry_text
 from mulin.core.records.models import Thread
-from mulin.core.records.writing import Line
-from mulin.core.retelling import retold
+from mulin.core.records.writing import EntryData
+from mulin.core.retelling import translate_stored_text
 from mulin.core.workbench import TimelineItem
 from mulin.core.workbench.action_pages import Text
 from mulin.core.workbench.register_history import build_register_timeline
@@ -49,11 +49,13 @@ MEETING_HEADINGS: dict[str, Heading] = {
 WITHOUT_TEXT = frozenset({"minutes_confirmed"})  # its text is a hash
 
 
-def build_history(thread: Thread, headings: Mapping[str, Heading]) -> list[TimelineItem]:
+def build_thread_timeline(thread: Thread, headings: Mapping[str, Heading]) -> list[TimelineItem]:
     """List a thread's entries that have a heading, newest first; repeats such as sign-ins become one line."""
 
-    def describe(line: Line) -> str:
-        return "" if line.verb in WITHOUT_TEXT else retold(entry_text.tell(thread.kind, line)[1])
+    def describe(line: EntryData) -> str:
+        return (
+            "" if line.verb in WITHOUT_TEXT else translate_stored_text(entry_text.describe_entry(thread.kind, line)[1])
+        )
 
     items = build_register_timeline(thread, headings, describe=describe, keep=lambda line: line.verb in headings)
     runs = [list(run) for _same, run in groupby(items, lambda item: (item.title, item.who, item.text))]

@@ -12,32 +12,36 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core.meetings import actions, queries
-from mulin.core.meetings.forms.preparing import AnswerForm, InviteForm
-from mulin.core.meetings.views.asked import kept, near
-from mulin.core.meetings.views.record import build_subject
-from mulin.core.pages import Request, page
+from mulin.core.meetings.forms.preparing import InvitationAnswerForm, MeetingInvitationForm
+from mulin.core.meetings.views.asked import get_managed_meeting_or_404, list_groups_near_meeting
+from mulin.core.meetings.views.record import build_meeting_subject
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
 
 
-@page(verb="meeting.call", post=True)
-def invite(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb="meeting.call", post=True)
+def add_meeting_invitation(request: Request, number: str) -> HttpResponse:
     """Show and handle the invitation form, beside those already invited; it reopens for the next invitee."""
-    row, by, now = kept(request, number), request.viewer, timezone.now()
-    units = near(row).filter(answers=True)
+    row, by, now = get_managed_meeting_or_404(request, number), request.viewer, timezone.now()
+    units = list_groups_near_meeting(row).filter(answers=True)
 
-    def send(form: InviteForm) -> str:
-        actions.invite(number=number, by=by, now=now, **form.cleaned_data)
+    def send(form: MeetingInvitationForm) -> str:
+        actions.invite_to_meeting(number=number, by=by, now=now, **form.cleaned_data)
         return reverse("meetings:invitations", args=[number])
 
-    subject = build_subject(
+    subject = build_meeting_subject(
         row,
-        lambda: {"guests": queries.invitations(row), "needed": queries.needed(row, units), "running": True},
+        lambda: {
+            "guests": queries.list_meeting_invitees(row),
+            "needed": queries.list_uninvited_responsible_units(row, units),
+            "running": True,
+        },
         facts="meetings/invitation_facts.html",
     )
     action = Action(
         _("邀请参会"),
         send,
-        partial(InviteForm, offices=queries.offices(row, now), units=units),
+        partial(MeetingInvitationForm, offices=queries.list_offices_for_meeting(row, now), units=units),
         note=_("请点名邀请能作决定的人。邀请了谁、如何答复、是否到会，都会公开。"),
         success=_("已邀请。"),
         button=_("发出邀请"),
@@ -45,18 +49,18 @@ def invite(request: Request, number: str) -> HttpResponse:
     return serve_action(request, subject, action)
 
 
-@page(verb="meeting.call", post=True)
-def record_answer(request: Request, number: str, invited: UUID) -> HttpResponse:
+@declare_page_access(verb="meeting.call", post=True)
+def record_invitation_answer(request: Request, number: str, invited: UUID) -> HttpResponse:
     """Show and handle the form that records an invitee's answer."""
-    row, by, now = kept(request, number), request.viewer, timezone.now()
-    guest = next((one for one in queries.invitations(row) if one.row.uuid == invited), None)
+    row, by, now = get_managed_meeting_or_404(request, number), request.viewer, timezone.now()
+    guest = next((one for one in queries.list_meeting_invitees(row) if one.row.uuid == invited), None)
     if guest is None:
         raise Http404
     action = Action(
         _("登记答复"),
         lambda form: actions.answer_invitation(number=number, invited=invited, by=by, now=now, **form.cleaned_data),
-        partial(AnswerForm, initial={"answer": guest.row.answer, "words": guest.words}),
+        partial(InvitationAnswerForm, initial={"answer": guest.row.answer, "words": guest.words}),
         note=_("答复会显示在会议的公开页面上。"),
         success=_("答复已登记。"),
     )
-    return serve_action(request, replace(build_subject(row), number=guest.title), action)
+    return serve_action(request, replace(build_meeting_subject(row), number=guest.title), action)

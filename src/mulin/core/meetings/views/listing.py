@@ -15,10 +15,10 @@ from django.utils.translation import pgettext_lazy
 from mulin.core.exports import NOBODY
 from mulin.core.meetings import queries
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.table import meeting_table
-from mulin.core.pages import Request, page
-from mulin.core.places.list_filters import build_level_filters
-from mulin.core.retelling import retold
+from mulin.core.meetings.table import build_meeting_export_rows
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.list_filters import build_exact_place_filters
+from mulin.core.retelling import translate_stored_text
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,
@@ -27,7 +27,7 @@ from mulin.core.workbench import (
     Export,
     Link,
     Listing,
-    ListView,
+    ListTab,
     SearchFilter,
     serve_list,
 )
@@ -50,22 +50,26 @@ VIEWS = (
     (_("待召开"), (State.NOTICED, State.OPEN)),
     (_("已召开"), (State.HELD, State.MINUTES, State.CONFIRMED)),
 )
-EXPORT = Export(NOBODY, meeting_table)
+EXPORT = Export(NOBODY, build_meeting_export_rows)
 
 
-def build_status_cell(row: Meeting) -> Cell:
+def build_meeting_status_cell(row: Meeting) -> Cell:
     """Return the table cell that shows a meeting's state."""
     text, style = STATUS[row.state]
     return Cell(text, style=style)
 
 
 def _build_title_cell(row: Meeting) -> Cell:
-    return Cell(retold(row.title), href=reverse("meetings:keep", args=[row.thread.number]), note=row.thread.number)
+    return Cell(
+        translate_stored_text(row.title),
+        href=reverse("meetings:keep", args=[row.thread.number]),
+        note=row.thread.number,
+    )
 
 
 COLUMNS = (
     Column(_("会议"), _build_title_cell, sort="title"),
-    Column(_("状态"), build_status_cell, sort="state"),
+    Column(_("状态"), build_meeting_status_cell, sort="state"),
     Column(_("类别"), lambda row: row.get_kind_display(), sort="kind"),
     Column(_("社区"), lambda row: row.place.title, sort="place_path"),
     Column(_("时间地点"), lambda row: Cell(row.starts_at or "", note=row.room), sort="starts_at"),
@@ -74,23 +78,23 @@ COLUMNS = (
 
 def build_state_views(
     rows: QuerySet[Any], views: Sequence[tuple[Text, Sequence[str]]], column: str = "state"
-) -> list[ListView]:
+) -> list[ListTab]:
     """Return the list tab "All" (全部) and a tab with a row count for each set of states, in one query."""
     counts = dict(rows.order_by().values_list(column).annotate(n=Count("pk")))
     return [
-        ListView(_("全部")),
+        ListTab(_("全部")),
         *(
-            ListView(label, "?" + urlencode({"state": states}, doseq=True), sum(counts.get(one, 0) for one in states))
+            ListTab(label, "?" + urlencode({"state": states}, doseq=True), sum(counts.get(one, 0) for one in states))
             for label, states in views
         ),
     ]
 
 
-@page(verb="meeting.call")
+@declare_page_access(verb="meeting.call")
 def list_meetings(request: Request) -> HttpResponse:
     """Show the staff list of the meetings in the viewer's places."""
     viewer = request.viewer
-    rows = queries.meetings(viewer).filter(viewer.build_scope_filter("meeting.call"))
+    rows = queries.list_visible_meetings(viewer).filter(viewer.build_scope_filter("meeting.call"))
     listing = Listing(
         title=TITLE,
         rows=rows,
@@ -101,7 +105,7 @@ def list_meetings(request: Request) -> HttpResponse:
             SearchFilter(_("名称或编号"), ["title", "thread__number"], storable=True),
             ChoiceFilter("state", _("状态"), [(state, label) for state, (label, _style) in STATUS.items()]),
             ChoiceFilter("kind", _("类别"), Meeting.Kind.choices),
-            *build_level_filters(viewer, "meeting.call"),
+            *build_exact_place_filters(viewer, "meeting.call"),
             DateFilter(_("会议日期"), "starts_at__date"),
         ],
         key="thread__number",

@@ -18,18 +18,18 @@ from mulin.core.gate import Viewer
 from mulin.core.meetings import actions, queries
 from mulin.core.meetings.models import Capacity, Meeting
 from mulin.core.meetings.rules.procedure import ELIGIBLE
-from mulin.core.meetings.views.asked import kept
-from mulin.core.meetings.views.record import link_to
-from mulin.core.pages import Request, page
-from mulin.core.people.guests import Guest, find_or_make_guest
+from mulin.core.meetings.views.asked import get_managed_meeting_or_404
+from mulin.core.meetings.views.record import build_meeting_link
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.people.guests import GuestDetails, get_or_create_guest
 from mulin.core.people.models import Person
-from mulin.core.people.pasted_lists import Member
-from mulin.core.people.pasting_desk import serve_paste
-from mulin.core.workbench import Subject
+from mulin.core.people.pasted_lists import SignUpListMember
+from mulin.core.people.pasting_desk import serve_signup_paste_page
+from mulin.core.workbench import ActionSubject
 
 
 @dataclass(frozen=True)
-class RollTarget:
+class RollPasteTarget:
     """A meeting's roll as the target of a pasted sign-up chain."""
 
     meeting: Meeting
@@ -43,39 +43,39 @@ class RollTarget:
     def _build_action_kwargs(self) -> dict[str, Any]:
         return {"number": self.meeting.thread.number, "by": self.by, "now": timezone.now()}
 
-    def list_members(self) -> list[Member]:
+    def list_members(self) -> list[SignUpListMember]:
         """Return every line of the meeting's roll."""
         return [
-            Member(row.person, row.name, row.line_key)
+            SignUpListMember(row.person, row.name, row.line_key)
             for row in self.meeting.roll.select_related("person").order_by("pk")
         ]
 
-    def add_party(self, party: Sequence[Person | Guest], line_key: str, options: Mapping[str, Any]) -> None:
+    def add_party(self, party: Sequence[Person | GuestDetails], line_key: str, options: Mapping[str, Any]) -> None:
         """Add residents to the roll in the chosen capacity, and guests without a vote: a nickname earns none."""
         how = self._build_action_kwargs()
         lines = [
-            actions.Entitled(options["capacity"], who)
+            actions.NewRollLine(options["capacity"], who)
             if isinstance(who, Person)
-            else actions.Entitled(
+            else actions.NewRollLine(
                 Capacity.GUEST,
-                find_or_make_guest(name=who.name, phone=who.phone, place_path=self.place_path, now=how["now"]),
+                get_or_create_guest(name=who.name, phone=who.phone, place_path=self.place_path, now=how["now"]),
             )
             for who in party
         ]
-        added = actions.enlist(lines=lines, **how)
+        added = actions.add_to_roll(lines=lines, **how)
         self.meeting.roll.filter(uuid__in=[row.uuid for row in added]).update(line_key=line_key)
 
     def remove_party(self, line_key: str) -> None:
         """Remove from the roll the people who came from one pasted line."""
         for row in self.meeting.roll.filter(line_key=line_key).order_by("pk"):
-            actions.strike_off(listed=row.uuid, **self._build_action_kwargs())
+            actions.remove_from_roll(listed=row.uuid, **self._build_action_kwargs())
 
 
-@page(verb="meeting.call", post=True)
-def paste_roll(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb="meeting.call", post=True)
+def paste_meeting_signups(request: Request, number: str) -> HttpResponse:
     """Show and handle the page for pasting a WeChat sign-up chain (接龙) into a meeting's roll."""
-    row = kept(request, number)
-    state = queries.state(row)
+    row = get_managed_meeting_or_404(request, number)
+    state = queries.load_meeting_state(row)
     voting = ELIGIBLE[state.procedure.eligible] if state.procedure else frozenset()
     if (
         state.procedure and state.procedure.quorum and not state.roll
@@ -89,8 +89,10 @@ def paste_roll(request: Request, number: str) -> HttpResponse:
         else [Capacity.RESIDENT, Capacity.GUEST]
     )
     capacity = forms.ChoiceField(label=_("居民的参会身份"), choices=[(code.value, code.label) for code in codes])
-    subject = Subject(
-        title=_("应到名单"), url=reverse("meetings:roll", args=[number]), number=number, parent=link_to(row)
+    subject = ActionSubject(
+        title=_("应到名单"), url=reverse("meetings:roll", args=[number]), number=number, parent=build_meeting_link(row)
     )
     note = _("来宾和同行的人都记作列席。姓名不公开。")
-    return serve_paste(request, subject, RollTarget(row, request.viewer), note=note, options={"capacity": capacity})
+    return serve_signup_paste_page(
+        request, subject, RollPasteTarget(row, request.viewer), note=note, options={"capacity": capacity}
+    )

@@ -30,7 +30,7 @@ TITLE = _("议事规程")
 Groups = Sequence[tuple[Any, Sequence[tuple[Any, str]]]]
 
 
-class Row(NamedTuple):
+class ProcedureRow(NamedTuple):
     """One procedure in the staff list, with a one-line summary of its requirements."""
 
     code: str
@@ -39,7 +39,9 @@ class Row(NamedTuple):
     summary: str
 
 
-def list_procedures(request: Request, courses: Groups, of_apps: Groups, place: Place | None) -> HttpResponse:
+def render_staff_procedure_list(
+    request: Request, courses: Groups, of_apps: Groups, place: Place | None
+) -> HttpResponse:
     """Render the staff list of meeting procedures, grouped by sequence, followed by the apps' rules."""
     groups = [(course.name if course else _("其他会议"), found) for course, found in courses]
     groups += [(kind.title, found) for kind, found in of_apps]
@@ -47,7 +49,7 @@ def list_procedures(request: Request, courses: Groups, of_apps: Groups, place: P
     listing = Listing(
         title=TITLE,
         subtitle=place.title if place else "",
-        rows=[Row(one.code, one.name, group, summary) for group, found in groups for one, summary in found],
+        rows=[ProcedureRow(one.code, one.name, group, summary) for group, found in groups for one, summary in found],
         columns=[
             Column(
                 _("规程"),
@@ -64,7 +66,7 @@ def list_procedures(request: Request, courses: Groups, of_apps: Groups, place: P
     return serve_list(request, listing)
 
 
-def show_procedure(request: Request, context: Mapping[str, Any]) -> HttpResponse:
+def render_staff_procedure_record(request: Request, context: Mapping[str, Any]) -> HttpResponse:
     """Render the staff record of one procedure; `context` is that of its public page."""
     one, place = context["procedure"], context["place"]
     code, links = place.code if place else "", []

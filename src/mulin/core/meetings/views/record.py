@@ -13,22 +13,22 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.core.language import short_day
+from mulin.core.language import format_short_date
 from mulin.core.meetings import beforehand, queries, rules
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.rules.wording import in_short
-from mulin.core.meetings.views.asked import kept
-from mulin.core.meetings.views.history import MEETING_HEADINGS, Heading, build_history
-from mulin.core.meetings.views.listing import TITLE, build_status_cell
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
+from mulin.core.meetings.rules.wording import summarize_procedure
+from mulin.core.meetings.views.asked import get_managed_meeting_or_404
+from mulin.core.meetings.views.history import MEETING_HEADINGS, Heading, build_thread_timeline
+from mulin.core.meetings.views.listing import TITLE, build_meeting_status_cell
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
 from mulin.core.registry import Registry
-from mulin.core.retelling import retold
-from mulin.core.workbench import Action, Link, Record, Subject, build_due_cell, serve_record
+from mulin.core.retelling import translate_stored_text
+from mulin.core.workbench import Action, ActionSubject, Link, Record, build_due_cell, serve_record
 
 
 @dataclass(frozen=True)
-class Turn:
+class MeetingNextStep:
     """The next step on a meeting's record: an action name or link, and the header's sentence.
 
     `waits` means that it is not due yet. An app's step comes after the meeting's own, unless it is `first`.
@@ -41,52 +41,59 @@ class Turn:
 
 
 @dataclass(frozen=True)
-class Extension:
+class MeetingRecordExtension:
     """An app's additions to a meeting's record; its `template` is rendered below the agenda with `context`."""
 
     actions: Mapping[str, Action] = field(default_factory=dict)
     links: Sequence[Link] = ()
-    turn: Turn | None = None
+    turn: MeetingNextStep | None = None
     template: str = ""
     context: Mapping[str, Any] = field(default_factory=dict)
     headings: Mapping[str, Heading] = field(default_factory=dict)
 
 
-_extenders: Registry[str, Callable[[Request, Meeting], Extension]] = Registry()
+_extenders: Registry[str, Callable[[Request, Meeting], MeetingRecordExtension]] = Registry()
 
 
-def register(name: str, extend: Callable[[Request, Meeting], Extension]) -> None:
+def register(name: str, extend: Callable[[Request, Meeting], MeetingRecordExtension]) -> None:
     """Register an app's function that adds to the staff record of every meeting."""
     _extenders.add(name, extend)
 
 
-def link_to(row: Meeting) -> Link:
+def build_meeting_link(row: Meeting) -> Link:
     """Return the link to a meeting's staff record."""
-    return Link(retold(row.title), reverse("meetings:keep", args=[row.thread.number]))
+    return Link(translate_stored_text(row.title), reverse("meetings:keep", args=[row.thread.number]))
 
 
-def _list_facts(row: Meeting, state: rules.Meeting) -> dict[str, Any]:
+def _build_facts_context(row: Meeting, state: rules.MeetingState) -> dict[str, Any]:
     procedure = state.procedure
-    return {"meeting": row, "state": state, "rules": procedure, "rules_said": in_short(procedure) if procedure else ""}
+    return {
+        "meeting": row,
+        "state": state,
+        "rules": procedure,
+        "rules_said": summarize_procedure(procedure) if procedure else "",
+    }
 
 
-def build_subject(row: Meeting, context: Callable[[], Mapping[str, Any]] = dict, *, facts: str = "") -> Subject:
+def build_meeting_subject(
+    row: Meeting, context: Callable[[], Mapping[str, Any]] = dict, *, facts: str = ""
+) -> ActionSubject:
     """Return a meeting as the subject of an action page; `facts` replaces the template beside the form."""
-    link = link_to(row)
-    return Subject(
+    link = build_meeting_link(row)
+    return ActionSubject(
         title=link.label,
         url=link.href,
         number=row.thread.number,
         parent=Link(TITLE, reverse("meetings:desk")),
         facts=facts or "meetings/facts.html",
-        context=lambda: {**_list_facts(row, queries.state(row)), **context()},
+        context=lambda: {**_build_facts_context(row, queries.load_meeting_state(row)), **context()},
     )
 
 
-def _list_links(row: Meeting, plan: queries.Plan) -> dict[str, Link]:
+def _build_available_links(row: Meeting, plan: queries.MeetingProgress) -> dict[str, Link]:
     """Return links to the meeting's pages that can be opened now, keyed by preparation step."""
     number, procedure = row.thread.number, plan.state.procedure
-    running, before = _is_running(plan), _is_running(plan) and row.state != Meeting.State.OPEN
+    running, before = _is_upcoming_or_open(plan), _is_upcoming_or_open(plan) and row.state != Meeting.State.OPEN
     preparing, other = _("会前准备"), _("其他")
     call = _("修改时间地点") if plan.step != "call" else _("改期") if row.starts_at else _("安排会议")
     pages = {
@@ -107,20 +114,22 @@ def _list_links(row: Meeting, plan: queries.Plan) -> dict[str, Link]:
     }
 
 
-def _is_running(plan: queries.Plan) -> bool:
-    return plan.state.phase not in {*rules.OVER, rules.Phase.CANCELLED}
+def _is_upcoming_or_open(plan: queries.MeetingProgress) -> bool:
+    return plan.state.phase not in {*rules.HELD_PHASES, rules.MeetingPhase.CANCELLED}
 
 
-def _find_turn(row: Meeting, plan: queries.Plan, links: Mapping[str, Link], today: date) -> Turn | None:
+def _find_next_step(
+    row: Meeting, plan: queries.MeetingProgress, links: Mapping[str, Link], today: date
+) -> MeetingNextStep | None:
     if plan.step not in links:
         return None
     link = links[plan.step]
     if row.state == Meeting.State.OPEN:
-        return Turn(link, _("会议正在进行，请在会场记录发言和表决。"))
+        return MeetingNextStep(link, _("会议正在进行，请在会场记录发言和表决。"))
     if row.state == Meeting.State.INQUORATE:
-        return Turn(link, _("上次到会人数不足，请另定时间，并重新张贴通知。"))
-    if plan.step == "room" and row.starts_at and (day := local_day(row.starts_at)) > today:
-        return Turn(link, _("会前准备已完成，%(day)s开会。") % {"day": short_day(day)}, waits=True)
+        return MeetingNextStep(link, _("上次到会人数不足，请另定时间，并重新张贴通知。"))
+    if plan.step == "room" and row.starts_at and (day := to_local_date(row.starts_at)) > today:
+        return MeetingNextStep(link, _("会前准备已完成，%(day)s开会。") % {"day": format_short_date(day)}, waits=True)
     texts = {
         "call": _("确定会议的时间和地点。"),
         "agenda": _("新增至少一项议题。"),
@@ -128,59 +137,68 @@ def _find_turn(row: Meeting, plan: queries.Plan, links: Mapping[str, Link], toda
         "posted": _("打印通知并张贴，再登记张贴的位置。"),
         "room": _("进入会场签到、开会；没有开成的，请改期或取消。"),
     }
-    return Turn(link, texts[plan.step])
+    return MeetingNextStep(link, texts[plan.step])
 
 
-def _list_deadlines(row: Meeting, plan: queries.Plan, today: date) -> list[tuple[str, Any]]:
+def _list_deadlines(row: Meeting, plan: queries.MeetingProgress, today: date) -> list[tuple[str, Any]]:
     state = plan.state
     unsent = row.prepare_by and any(not item.material_at for item in state.items.values())
     days = (
-        (_("张贴通知"), state.phase is rules.Phase.NOTICED and not state.notices and plan.post_by),
-        (_("发送材料"), state.phase is rules.Phase.NOTICED and unsent and state.material_by),
-        (_("公布纪要"), state.phase is rules.Phase.HELD and state.minutes_by),
+        (_("张贴通知"), state.phase is rules.MeetingPhase.NOTICED and not state.notices and plan.post_by),
+        (_("发送材料"), state.phase is rules.MeetingPhase.NOTICED and unsent and state.material_by),
+        (_("公布纪要"), state.phase is rules.MeetingPhase.HELD and state.minutes_by),
     )
     return [(label, build_due_cell(day, today)) for label, day in days if day]
 
 
 def _build_context(
-    request: Request, row: Meeting, plan: queries.Plan, extensions: Sequence[Extension], turn: Turn | None
+    request: Request,
+    row: Meeting,
+    plan: queries.MeetingProgress,
+    extensions: Sequence[MeetingRecordExtension],
+    turn: MeetingNextStep | None,
 ) -> dict[str, Any]:
     viewer, state = request.viewer, plan.state
-    threads = queries.threads([item.about for item in state.items.values()], viewer)
-    subjects = {order: (subject, against) for order, _item, subject, against in plan.subjects if _is_running(plan)}
+    threads = queries.get_visible_threads_by_number([item.about for item in state.items.values()], viewer)
+    subjects = {
+        order: (subject, against) for order, _item, subject, against in plan.subjects if _is_upcoming_or_open(plan)
+    }
     headings = MEETING_HEADINGS | {verb: one for part in extensions for verb, one in part.headings.items()}
     return {
         **{name: value for part in extensions for name, value in part.context.items()},
-        **_list_facts(row, state),
+        **_build_facts_context(row, state),
         "plan": plan,
         "turn": turn,
-        "status": build_status_cell(row),
-        "deadlines": _list_deadlines(row, plan, local_day(timezone.now())),
-        "running": _is_running(plan),
+        "status": build_meeting_status_cell(row),
+        "deadlines": _list_deadlines(row, plan, to_local_date(timezone.now())),
+        "running": _is_upcoming_or_open(plan),
         "items": [
             (order, item, threads.get(item.about), subjects.get(order)) for order, item in sorted(state.items.items())
         ],
-        "guests": queries.invitations(row),
-        "coming": beforehand.coming(row, viewer) if row.state == Meeting.State.NOTICED else None,
-        "sent": beforehand.sent(row, viewer) if row.starts_at else [],
+        "guests": queries.list_meeting_invitees(row),
+        "coming": beforehand.summarize_expected_attendees(row, viewer) if row.state == Meeting.State.NOTICED else None,
+        "sent": beforehand.list_pre_meeting_input(row, viewer) if row.starts_at else [],
         "panels": [part.template for part in extensions if part.template],
-        "history": build_history(row.thread, headings),
+        "history": build_thread_timeline(row.thread, headings),
     }
 
 
-@page(verb="meeting.call", post=True)
+@declare_page_access(verb="meeting.call", post=True)
 def show_meeting(request: Request, number: str) -> HttpResponse:
     """Show a meeting's staff record: steps, agenda, invitees and history."""
-    row, now = kept(request, number), timezone.now()
-    plan, extensions = queries.plan(row, now=now), [extend(request, row) for extend in _extenders.values()]
-    links = _list_links(row, plan)
+    row, now = get_managed_meeting_or_404(request, number), timezone.now()
+    plan, extensions = (
+        queries.build_meeting_progress(row, now=now),
+        [extend(request, row) for extend in _extenders.values()],
+    )
+    links = _build_available_links(row, plan)
     added = next((part.turn for part in extensions if part.turn), None)
-    turn = added if added and added.first else _find_turn(row, plan, links, local_day(now)) or added
+    turn = added if added and added.first else _find_next_step(row, plan, links, to_local_date(now)) or added
     context = partial(_build_context, request, row, plan, extensions, turn)
     return serve_record(
         request,
         Record(
-            **vars(build_subject(row)) | {"context": context},
+            **vars(build_meeting_subject(row)) | {"context": context},
             template="meetings/record.html",
             dated=row,
             group_post=number if row.thread.public else "",

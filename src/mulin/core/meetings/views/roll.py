@@ -17,24 +17,25 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
-from mulin.core.exports import Disclosure, uuids_in
+from mulin.core.exports import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.groups import queries as groups
 from mulin.core.meetings import actions, queries, rules
-from mulin.core.meetings.forms.preparing import EnlistForm, PublishNameForm
+from mulin.core.meetings.forms.preparing import AddToRollForm, PublishNameForm
 from mulin.core.meetings.models import Capacity, Listed, Meeting
-from mulin.core.meetings.personal_data import GONE
-from mulin.core.meetings.queries.identity import pasted
-from mulin.core.meetings.queries.preparing import last_roll
+from mulin.core.meetings.personal_data import ERASED_NAME
+from mulin.core.meetings.queries.identity import match_pasted_names
+from mulin.core.meetings.queries.preparing import list_previous_roll
 from mulin.core.meetings.rules.procedure import ELIGIBLE
-from mulin.core.meetings.table import roll_table
-from mulin.core.meetings.views.asked import kept, near
-from mulin.core.meetings.views.record import build_subject, link_to
-from mulin.core.pages import Request, page
+from mulin.core.meetings.table import build_roll_export_rows
+from mulin.core.meetings.views.asked import get_managed_meeting_or_404, list_groups_near_meeting
+from mulin.core.meetings.views.record import build_meeting_link, build_meeting_subject
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.people.calling import build_call_cell
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.workbench import (
     Action,
+    ActionSubject,
     BulkAction,
     Cell,
     ChoiceFilter,
@@ -43,55 +44,58 @@ from mulin.core.workbench import (
     Link,
     Listing,
     SearchFilter,
-    Subject,
     serve_action,
     serve_list,
 )
-from mulin.core.workbench.action_pages import requested_action
+from mulin.core.workbench.action_pages import get_requested_action
 
 TITLE = gettext_lazy("应到名单")
-CHANGEABLE = frozenset({Meeting.State.WANTED, Meeting.State.NOTICED, Meeting.State.INQUORATE})
+EDITABLE_STATES = frozenset({Meeting.State.WANTED, Meeting.State.NOTICED, Meeting.State.INQUORATE})
 
 
-def _entitled(
-    form: EnlistForm, meeting: Meeting, before: list[Listed], by: Viewer, now: datetime
-) -> list[actions.Entitled]:
+def _collect_new_roll_lines(
+    form: AddToRollForm, meeting: Meeting, before: list[Listed], by: Viewer, now: datetime
+) -> list[actions.NewRollLine]:
     """List everybody whom the form adds: picked, typed, in the chosen group or on the previous roll."""
     data = form.cleaned_data
     more = {name: data[name] for name in ("capacity", "affected", "named", "of_age")}
     people = [form.found[uuid] for uuid in data.get("people", ())]
     if data["group"]:
-        people += [one.person for one in groups.members(data["group"], local_day(now), viewer=by)]
-    lines = [actions.Entitled(person=person, **more) for person in people]
-    typed = pasted(data["names"], meeting, by)
-    lines += [actions.Entitled(person=person, name=name, phone=phone, **more) for name, person, phone in typed]
+        people += [one.person for one in groups.list_group_memberships(data["group"], to_local_date(now), viewer=by)]
+    lines = [actions.NewRollLine(person=person, **more) for person in people]
+    typed = match_pasted_names(data["names"], meeting, by)
+    lines += [actions.NewRollLine(person=person, name=name, phone=phone, **more) for name, person, phone in typed]
     if data.get("last"):
         lines += [
-            actions.Entitled(row.capacity, row.person, row.name, row.affected, row.named, of_age=True)
+            actions.NewRollLine(row.capacity, row.person, row.name, row.affected, row.named, of_age=True)
             for row in before
-            if row.name != GONE and not (row.person and row.person.left_on)
+            if row.name != ERASED_NAME and not (row.person and row.person.left_on)
         ]
     return lines
 
 
-def _build_subject(row: Meeting, context: Callable[[], Mapping[str, Any]], facts: str = "") -> Subject:
+def _build_subject(row: Meeting, context: Callable[[], Mapping[str, Any]], facts: str = "") -> ActionSubject:
     url = reverse("meetings:roll", args=[row.thread.number])
-    return replace(build_subject(row, context, facts=facts), title=TITLE, url=url, parent=link_to(row))
+    return replace(
+        build_meeting_subject(row, context, facts=facts), title=TITLE, url=url, parent=build_meeting_link(row)
+    )
 
 
-def _serve_adding(request: Request, row: Meeting, state: rules.Meeting) -> HttpResponse:
+def _serve_add_people_form(request: Request, row: Meeting, state: rules.MeetingState) -> HttpResponse:
     """Serve the form that adds people to a roll: by search, pasted, a whole group or the previous roll."""
     by, now, words = request.viewer, timezone.now(), request.GET.get("q", "")[:120]
-    before = last_roll(row) if row.procedure else []
+    before = list_previous_roll(row) if row.procedure else []
 
-    def add(form: EnlistForm) -> str:
-        actions.enlist(number=row.thread.number, lines=_entitled(form, row, before, by, now), by=by, now=now)
+    def add(form: AddToRollForm) -> str:
+        actions.add_to_roll(
+            number=row.thread.number, lines=_collect_new_roll_lines(form, row, before, by, now), by=by, now=now
+        )
         return f"{request.path}?do=add" if words else request.path  # whoever searches has more names to find
 
     form = partial(
-        EnlistForm,
-        found=queries.who_may_come(words, row, by),
-        groups=near(row).filter(memberships__isnull=False).distinct(),
+        AddToRollForm,
+        found=queries.search_possible_attendees(words, row, by),
+        groups=list_groups_near_meeting(row).filter(memberships__isnull=False).distinct(),
         last=len(before),
         adults=bool(state.procedure and state.procedure.least_age),
         capacities=ELIGIBLE[state.procedure.eligible] if state.procedure else (),
@@ -108,22 +112,22 @@ def _serve_adding(request: Request, row: Meeting, state: rules.Meeting) -> HttpR
     return serve_action(request, _build_subject(row, lambda: {"words": words}, "meetings/roll_facts.html"), action)
 
 
-def _build_strike_action(request: Request, number: str, lines: Sequence[Listed]) -> Action:
+def _build_remove_from_roll_action(request: Request, number: str, lines: Sequence[Listed]) -> Action:
     def strike(_form: object) -> None:
         by, now = request.viewer, timezone.now()
-        with actions.keeping(number, by=by, now=now):
+        with actions.batch_meeting_actions(number, by=by, now=now):
             for line in lines:
-                actions.strike_off(number=number, listed=line.uuid, by=by, now=now)
+                actions.remove_from_roll(number=number, listed=line.uuid, by=by, now=now)
 
     return Action(_("移出名单"), strike, note=_("应到人数和法定人数会重新计算。"), success=_("已移出名单。"))
 
 
-def _build_naming_action(request: Request, number: str, lines: Sequence[Listed]) -> Action:
+def _build_publish_names_action(request: Request, number: str, lines: Sequence[Listed]) -> Action:
     def publish(form: PublishNameForm) -> None:
         by, now = request.viewer, timezone.now()
-        with actions.keeping(number, by=by, now=now):
+        with actions.batch_meeting_actions(number, by=by, now=now):
             for line in lines:
-                actions.publish_name(number=number, listed=line.uuid, by=by, now=now, **form.cleaned_data)
+                actions.set_roll_name_public(number=number, listed=line.uuid, by=by, now=now, **form.cleaned_data)
 
     return Action(
         _("公布姓名设置"),
@@ -161,30 +165,32 @@ def _build_columns(row: Meeting, viewer: Viewer) -> list[Column]:
         Column(
             _("操作"),
             lambda line: Cell(_("移出名单"), href=link("meetings:strike_off", line)),
-            shown=row.state in CHANGEABLE,
+            shown=row.state in EDITABLE_STATES,
         ),
     ]
 
 
-@page(verb="meeting.call", post=True)
-def list_entitled(request: Request, number: str) -> HttpResponse:
+@declare_page_access(verb="meeting.call", post=True)
+def list_meeting_roll(request: Request, number: str) -> HttpResponse:
     """Show a meeting's roll of voters or representatives; `?q=` searches residents to add."""
-    row, name = kept(request, number), requested_action(request)
-    state, changeable = queries.state(row), row.state in CHANGEABLE
+    row, name = get_managed_meeting_or_404(request, number), get_requested_action(request)
+    state, changeable = queries.load_meeting_state(row), row.state in EDITABLE_STATES
     adding = name == "add" or (not name and "q" in request.GET and "save" not in request.GET)
     if (request.method == "POST" and name in {"", "add"}) or (adding and changeable):
-        return _serve_adding(request, row, state)
+        return _serve_add_people_form(request, row, state)
     if adding:
         return redirect("meetings:roll", number)
-    bulk = {"name": BulkAction(_("公布姓名设置"), partial(_build_naming_action, request, number), icon="eye")}
+    bulk = {"name": BulkAction(_("公布姓名设置"), partial(_build_publish_names_action, request, number), icon="eye")}
     if changeable:
-        bulk["strike"] = BulkAction(_("移出名单"), partial(_build_strike_action, request, number), icon="trash-2")
+        bulk["strike"] = BulkAction(
+            _("移出名单"), partial(_build_remove_from_roll_action, request, number), icon="trash-2"
+        )
     capacities = {line.capacity for line in state.roll.values()}
     listing = Listing(
         title=TITLE,
         subtitle=number,
-        parent=link_to(row),
-        rows=queries.roll(row, request.viewer),
+        parent=build_meeting_link(row),
+        rows=queries.list_visible_roll(row, request.viewer),
         columns=_build_columns(row, request.viewer),
         filters=[
             SearchFilter(_("姓名"), ["name"], name="name"),
@@ -197,21 +203,23 @@ def list_entitled(request: Request, number: str) -> HttpResponse:
         if changeable
         else [],
         export=Export(
-            lambda rows: Disclosure(uuids_in(rows, "person__uuid"), "address", gettext_noop("导出会议的应到名单")),
-            roll_table,
+            lambda rows: Disclosure(
+                iter_column_uuids(rows, "person__uuid"), "address", gettext_noop("导出会议的应到名单")
+            ),
+            build_roll_export_rows,
         ),
         empty=_("名单为空。没有名单也能开会：安排会议时填写应到人数即可。"),
     )
-    findings = queries.findings(state, "notice", timezone.now())
+    findings = queries.list_procedure_violations(state, "notice", timezone.now())
     against = [one for one in findings if one.code in {"representatives", "affected"}]
     return serve_list(request, listing, "meetings/roll.html", {"against": against})
 
 
-def _serve_line(
+def _serve_roll_line_action(
     request: Request, number: str, listed: UUID, build: Callable[[Request, str, list[Listed]], Action]
 ) -> HttpResponse:
-    row = kept(request, number)
-    line = queries.roll(row, request.viewer).filter(uuid=listed).first()
+    row = get_managed_meeting_or_404(request, number)
+    line = queries.list_visible_roll(row, request.viewer).filter(uuid=listed).first()
     if line is None:  # a colleague took her off, or the button was pressed twice
         messages.warning(request, _("名单上没有这一位。"))
         return redirect("meetings:roll", number)
@@ -219,13 +227,13 @@ def _serve_line(
     return serve_action(request, _build_subject(row, lambda: {"line": line}), action)
 
 
-@page(verb="meeting.call", post=True)
-def strike_off(request: Request, number: str, listed: UUID) -> HttpResponse:
+@declare_page_access(verb="meeting.call", post=True)
+def confirm_roll_removal(request: Request, number: str, listed: UUID) -> HttpResponse:
     """Show and handle the form that removes a person from a meeting's roll."""
-    return _serve_line(request, number, listed, _build_strike_action)
+    return _serve_roll_line_action(request, number, listed, _build_remove_from_roll_action)
 
 
-@page(verb="meeting.call", post=True)
-def publish_name(request: Request, number: str, listed: UUID) -> HttpResponse:
+@declare_page_access(verb="meeting.call", post=True)
+def edit_roll_name_visibility(request: Request, number: str, listed: UUID) -> HttpResponse:
     """Show and handle the form that sets whether a name on a meeting's roll is public."""
-    return _serve_line(request, number, listed, _build_naming_action)
+    return _serve_roll_line_action(request, number, listed, _build_publish_names_action)

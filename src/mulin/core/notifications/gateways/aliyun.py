@@ -14,30 +14,37 @@ from uuid import uuid4
 
 from django.utils import timezone
 
-from mulin.core.notifications.gateways.provider import UNSENDABLE, Account, FittingGateway, ask, refused, setting
+from mulin.core.notifications.gateways.provider import (
+    UNSENDABLE,
+    Account,
+    FittingGateway,
+    get_required_gateway_setting,
+    log_provider_refusal,
+    request_provider_json,
+)
 from mulin.core.notifications.message import Message, UndeliverableError
 
 API = "https://dysmsapi.aliyuncs.com"
 ALGORITHM = "ACS3-HMAC-SHA256"
 EMPTY_BODY = hashlib.sha256(b"").hexdigest()
 MOBILE = re.compile(r"(?:\+?86)?(1[0-9]{10})")
-LONGEST = 35  # characters in a variable of a notification template
-SHORTER = {"place": 30, "when": 30, "was": 30, "time": 30}  # variables of the types address and time
+MAX_VARIABLE_LENGTH = 35  # characters in a variable of a notification template
+VARIABLE_LENGTH_LIMITS = {"place": 30, "when": 30, "was": 30, "time": 30}  # variables of the types address and time
 BAD_VALUES = {"isv.PARAM_NOT_SUPPORT_URL", "isv.PARAM_LENGTH_LIMIT", "isv.TEMPLATE_PARAMS_ILLEGAL"}
-NEVER = {"isv.MOBILE_NUMBER_ILLEGAL", "isv.BLACK_KEY_CONTROL_LIMIT", *BAD_VALUES}
+PERMANENT_ERROR_CODES = {"isv.MOBILE_NUMBER_ILLEGAL", "isv.BLACK_KEY_CONTROL_LIMIT", *BAD_VALUES}
 FAILED = 2  # SendStatus
 
 
-def query_string(query: Mapping[str, str]) -> str:
+def build_canonical_query(query: Mapping[str, str]) -> str:
     """Return query parameters in the order and encoding that Alibaba Cloud's signature covers."""
     return urlencode(sorted(query.items()), quote_via=quote)
 
 
-def authorization(key_id: str, secret: str, query: Mapping[str, str], headers: Mapping[str, str]) -> str:
+def build_authorization_header(key_id: str, secret: str, query: Mapping[str, str], headers: Mapping[str, str]) -> str:
     """Return the signed Authorization header of a bodiless POST to `/`; header names must be lower case."""
     names = ";".join(sorted(headers))
     lines = "".join(f"{name}:{value}\n" for name, value in sorted(headers.items()))
-    request = f"POST\n/\n{query_string(query)}\n{lines}\n{names}\n{EMPTY_BODY}"
+    request = f"POST\n/\n{build_canonical_query(query)}\n{lines}\n{names}\n{EMPTY_BODY}"
     signed = f"{ALGORITHM}\n{hashlib.sha256(request.encode()).hexdigest()}"
     signature = hmac.new(secret.encode(), signed.encode(), "sha256").hexdigest()
     return f"{ALGORITHM} Credential={key_id},SignedHeaders={names},Signature={signature}"
@@ -47,12 +54,14 @@ class AliyunSms(FittingGateway):
     """The Alibaba Cloud SMS gateway, selected by `MULIN_SMS=aliyun`."""
 
     def __init__(self, _way: str) -> None:
-        self.account, self.sign = Account("MULIN_SMS"), setting("MULIN_SMS_SIGN")
+        self.account, self.sign = Account("MULIN_SMS"), get_required_gateway_setting("MULIN_SMS_SIGN")
 
     @staticmethod
     def accepts(name: str, ours: str, value: str) -> bool:  # noqa: ARG004 - the name says nothing of the type
         """Return whether Alibaba Cloud accepts the value for a template variable."""
-        return len(value) <= SHORTER.get(ours, LONGEST) and (ours == "phone" or not UNSENDABLE.search(value))
+        return len(value) <= VARIABLE_LENGTH_LIMITS.get(ours, MAX_VARIABLE_LENGTH) and (
+            ours == "phone" or not UNSENDABLE.search(value)
+        )
 
     def send_template(self, message: Message) -> None:
         """Send a message as a templated SMS, or raise OSError."""
@@ -97,8 +106,8 @@ class AliyunSms(FittingGateway):
             "x-acs-signature-nonce": uuid4().hex,
             "x-acs-version": "2017-05-25",
         }
-        headers["authorization"] = authorization(self.account.id, self.account.secret, query, headers)
-        answer = ask(f"{API}/?{query_string(query)}", b"", headers)
+        headers["authorization"] = build_authorization_header(self.account.id, self.account.secret, query, headers)
+        answer = request_provider_json(f"{API}/?{build_canonical_query(query)}", b"", headers)
         if (code := answer.get("Code")) != "OK":
-            raise refused(code, final=code in NEVER)
+            raise log_provider_refusal(code, final=code in PERMANENT_ERROR_CODES)
         return answer

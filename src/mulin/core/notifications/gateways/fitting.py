@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from mulin.core.notifications.message import CONTENT, WILL_CALL, Message
-from mulin.core.notifications.short_forms import Form
+from mulin.core.notifications.short_forms import TemplateKind
 
 Accepts = Callable[[str, str, str], bool]  # the template's name for a variable, our name, and the value
 PAUSE = re.compile(r"(?<=[。；！？，：;])")
@@ -32,18 +32,18 @@ class Template:
         return set(ours) <= set(self.variables.values())
 
 
-def _one_line(text: str) -> str:
+def _collapse_to_one_line(text: str) -> str:
     return " ".join(text.split())
 
 
-def _join(*parts: str) -> str:
+def _join_sentences(*parts: str) -> str:
     text = ""
     for part in filter(None, parts):
         text += f"。{part}" if text and text[-1] not in "。！？：；，" else part
     return text
 
 
-def _spread(text: str, template: Template, typed_from: int) -> Iterator[dict[str, str]]:
+def _list_text_splits(text: str, template: Template, typed_from: int) -> Iterator[dict[str, str]]:
     """Yield the ways to divide a text over `news` and `note`: between sentences, or at a comma in typed text."""
     names, text = [name for name in ("news", "note") if template.uses_variables(name)], text.removesuffix("。")
     if not text:
@@ -56,15 +56,15 @@ def _spread(text: str, template: Template, typed_from: int) -> Iterator[dict[str
                 yield {"news": text[:cut].rstrip("。，；"), "note": text[cut:]}
 
 
-def _arrange(message: Message, template: Template) -> Iterator[dict[str, str]]:
+def _list_variable_arrangements(message: Message, template: Template) -> Iterator[dict[str, str]]:
     """Yield the ways to fill a template's content variables without omitting anything, best first."""
-    ours = {name: _one_line(message.variables.get(name, "")) for name in CONTENT}
+    ours = {name: _collapse_to_one_line(message.variables.get(name, "")) for name in CONTENT}
     typed = [name for name in ("when", "was", "place") if ours[name]]
     bodies = []
     if ours["event"] and template.uses_variables(*(name for name in typed if name != "was")):
         was = f"原定{ours['was']}" if ours["was"] and not template.uses_variables("was") else ""
-        if not template.uses_variables("event") and not (template.dedicated and message.form == Form.CANCELLED):
-            bodies.append(_join(ours["event"], was))
+        if not template.uses_variables("event") and not (template.dedicated and message.form == TemplateKind.CANCELLED):
+            bodies.append(_join_sentences(ours["event"], was))
         if template.uses_variables("event") or template.dedicated:
             bodies.append(was)
     bodies.append(ours["news"])
@@ -75,54 +75,58 @@ def _arrange(message: Message, template: Template) -> Iterator[dict[str, str]]:
         titles.append(("", ""))
     for title, heading in titles:
         for body in bodies:
-            for texts in _spread(heading + _join(body, ours["note"]), template, len(heading + body)):
+            for texts in _list_text_splits(
+                heading + _join_sentences(body, ours["note"]), template, len(heading + body)
+            ):
                 yield ours | {"title": title, "news": "", "note": ""} | texts
 
 
-def _carries(values: Mapping[str, str], template: Template, accepts: Accepts) -> bool:
+def _are_values_accepted(values: Mapping[str, str], template: Template, accepts: Accepts) -> bool:
     return all(accepts(name, ours, values[ours]) for name, ours in template.variables.items() if values.get(ours))
 
 
-def fit(message: Message, templates: Mapping[str, Template], accepts: Accepts, *, opens_link: bool) -> Message:
+def fit_message_to_template(
+    message: Message, templates: Mapping[str, Template], accepts: Accepts, *, opens_link: bool
+) -> Message:
     """Return the message with the variables and form of a template that carries all of it.
 
     If none does, the result is not `whole`: the general template says what fits, or just that there is news.
     """
-    for form in dict.fromkeys((message.form, Form.NEWS)):
-        for values in _arrange(message, templates[form]) if form in templates else ():
-            if _carries(values, templates[form], accepts):
+    for form in dict.fromkeys((message.form, TemplateKind.NEWS)):
+        for values in _list_variable_arrangements(message, templates[form]) if form in templates else ():
+            if _are_values_accepted(values, templates[form], accepts):
                 return replace(message, form=form, variables={**message.variables, **values})
-    general = templates[Form.NEWS]
-    news, note, title = (_one_line(message.variables.get(name, "")) for name in ("news", "note", "title"))
+    general = templates[TemplateKind.NEWS]
+    news, note, title = (_collapse_to_one_line(message.variables.get(name, "")) for name in ("news", "note", "title"))
     notice = OPEN_LINK if opens_link and message.link else WILL_CALL
     blank = {**message.variables, **dict.fromkeys(CONTENT, "")}
     for text in [*([f"{news}{MORE}"] if note else []), notice]:
         shorter = replace(message, variables=blank | {"title": title, "news": text})
-        for values in _arrange(shorter, general):
-            if _carries(values, general, accepts):
-                return replace(message, form=Form.NEWS, variables=blank | values, whole=False)
-    return replace(message, form=Form.NEWS, variables=blank | {"title": title, "news": notice}, whole=False)
+        for values in _list_variable_arrangements(shorter, general):
+            if _are_values_accepted(values, general, accepts):
+                return replace(message, form=TemplateKind.NEWS, variables=blank | values, whole=False)
+    return replace(message, form=TemplateKind.NEWS, variables=blank | {"title": title, "news": notice}, whole=False)
 
 
-def fill(message: Message, template: Template, accepts: Accepts) -> dict[str, str]:
+def fill_template_variables(message: Message, template: Template, accepts: Accepts) -> dict[str, str]:
     """Return a template's variables for a fitted message; an empty one gets a filler of its type."""
     filled = {}
     for name, ours in template.variables.items():
-        value = _one_line(message.variables.get(ours, ""))
+        value = _collapse_to_one_line(message.variables.get(ours, ""))
         stand_ins = ("有新消息",) if ours == "event" else ()
         choices = (value, *stand_ins, *FILLERS, message.variables["time"])
         filled[name] = next((one for one in choices if one and accepts(name, ours, one)), FILLERS[0])
     return filled
 
 
-def split(text: str, fits: Callable[[str], bool]) -> list[str]:
+def split_text_to_fit(text: str, fits: Callable[[str], bool]) -> list[str]:
     """Break a text into as few pieces as fit, at punctuation where there is any.
 
-    >>> split("后台停了：十分钟没有动静。备份靠它。", lambda piece: len(piece) <= 13)
+    >>> split_text_to_fit("后台停了：十分钟没有动静。备份靠它。", lambda piece: len(piece) <= 13)
     ['后台停了：十分钟没有动静。', '备份靠它。']
     """
     pieces = [""]
-    for clause in filter(None, PAUSE.split(_one_line(text))):
+    for clause in filter(None, PAUSE.split(_collapse_to_one_line(text))):
         for part in [clause] if fits(clause) else clause:
             if fits(pieces[-1] + part) or not pieces[-1]:
                 pieces[-1] += part

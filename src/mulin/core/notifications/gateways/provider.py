@@ -17,9 +17,9 @@ from django.utils import timezone
 
 from mulin.core.notifications.gateways import fitting
 from mulin.core.notifications.gateways.fitting import Template
-from mulin.core.notifications.message import VARIABLES, Message, RefusedError, UndeliverableError, of_text
+from mulin.core.notifications.message import VARIABLES, Message, RefusedError, UndeliverableError, build_text_message
 from mulin.core.notifications.ports import SettingError
-from mulin.core.notifications.short_forms import Form, Short
+from mulin.core.notifications.short_forms import ShortMessage, TemplateKind
 
 TIMEOUT = 10  # seconds
 # What SMS providers refuse in a variable: a web address, a host name, an IP address, a mobile number.
@@ -34,7 +34,7 @@ UNSENDABLE = re.compile(
 log = logging.getLogger(__name__)
 
 
-def setting(name: str) -> str:
+def get_required_gateway_setting(name: str) -> str:
     """Return a gateway setting; raise SettingError if it is empty."""
     value: str = settings.MULIN_GATEWAYS.get(name, "")
     if not value:
@@ -51,19 +51,22 @@ class TemplateGateway(ABC):
 
     def send(self, *, to: str, text: str, key: str) -> None:
         """Send free text as the template's `news`."""
-        self.send_template(of_text(to, text, key, timezone.now()))
+        self.send_template(build_text_message(to, text, key, timezone.now()))
 
 
 class Account:
     """A provider's credentials and templates, read from the settings that begin with `prefix`."""
 
     def __init__(self, prefix: str) -> None:
-        self.id, self.secret = (setting(f"{prefix}_{name}") for name in ("ID", "SECRET"))
-        self.templates = {str(Form.NEWS): _read_template(prefix, "")}
-        for form in set(Form) - {Form.NEWS}:
+        self.id, self.secret = (get_required_gateway_setting(f"{prefix}_{name}") for name in ("ID", "SECRET"))
+        self.templates = {str(TemplateKind.NEWS): _read_template(prefix, "")}
+        for form in set(TemplateKind) - {TemplateKind.NEWS}:
             if any(settings.MULIN_GATEWAYS.get(f"{prefix}_{name}_{form.name}") for name in ("TEMPLATE", "VARIABLES")):
                 self.templates[form] = _read_template(prefix, f"_{form.name}")
-        self.template, self.variables = self.templates[Form.NEWS].code, self.templates[Form.NEWS].variables
+        self.template, self.variables = (
+            self.templates[TemplateKind.NEWS].code,
+            self.templates[TemplateKind.NEWS].variables,
+        )
 
     def values(self, message: Message, limit: Callable[[str], int]) -> dict[str, str]:
         """Return the general template's variables within `limit`; raise UndeliverableError if text is lost."""
@@ -71,16 +74,16 @@ class Account:
         def accepts(name: str, _ours: str, value: str) -> bool:
             return len(value) <= limit(name)
 
-        general = self.templates[Form.NEWS]
-        fitted = fitting.fit(message, {Form.NEWS: general}, accepts, opens_link=False)
+        general = self.templates[TemplateKind.NEWS]
+        fitted = fitting.fit_message_to_template(message, {TemplateKind.NEWS: general}, accepts, opens_link=False)
         if message.whole and not fitted.whole:
             raise UndeliverableError("the template cannot carry the message")
-        return fitting.fill(fitted, general, accepts)
+        return fitting.fill_template_variables(fitted, general, accepts)
 
 
 def _read_template(prefix: str, suffix: str) -> Template:
-    code, name = setting(f"{prefix}_TEMPLATE{suffix}"), f"{prefix}_VARIABLES{suffix}"
-    pairs = [re.split("[:：]", one) for one in re.findall(r"[^,，\s]+", setting(name))]
+    code, name = get_required_gateway_setting(f"{prefix}_TEMPLATE{suffix}"), f"{prefix}_VARIABLES{suffix}"
+    pairs = [re.split("[:：]", one) for one in re.findall(r"[^,，\s]+", get_required_gateway_setting(name))]
     variables = {pair[0]: pair[-1] for pair in pairs}
     if not set(variables.values()) <= set(VARIABLES):
         known = ", ".join(VARIABLES)
@@ -101,31 +104,41 @@ class FittingGateway(TemplateGateway):
 
     def fit(self, message: Message) -> Message:
         """Return the message as it would be sent; its `whole` says whether nothing was left out."""
-        return fitting.fit(message, self.account.templates, self.accepts, opens_link=self.opens_link)
+        return fitting.fit_message_to_template(
+            message, self.account.templates, self.accepts, opens_link=self.opens_link
+        )
 
     def fill(self, message: Message) -> tuple[str, dict[str, str]]:
         """Return the template's code and variables for a fitted message."""
-        template = self.account.templates.get(message.form) or self.account.templates[Form.NEWS]
-        return template.code, fitting.fill(message, template, self.accepts)
+        template = self.account.templates.get(message.form) or self.account.templates[TemplateKind.NEWS]
+        return template.code, fitting.fill_template_variables(message, template, self.accepts)
 
     def send(self, *, to: str, text: str, key: str) -> None:
         """Send an operator's alarm, split over as many messages as needed: no worker would pass on the rest."""
         now = timezone.now()
 
         def build_message(piece: str, suffix: str = "") -> Message:
-            as_news = self.fit(of_text(to, piece, key + suffix, now))
+            as_news = self.fit(build_text_message(to, piece, key + suffix, now))
             as_title = self.fit(
-                of_text(to, piece, key + suffix, now, Short("", Form.ALARM, title=piece.removesuffix("。")))
+                build_text_message(
+                    to, piece, key + suffix, now, ShortMessage("", TemplateKind.ALARM, title=piece.removesuffix("。"))
+                )
             )
             return as_title if as_title.whole and not as_news.whole else as_news
 
         text = UNSENDABLE.sub("（略）", text)
-        pieces = fitting.split(text, lambda piece: build_message(piece).whole) if build_message("无").whole else [text]
+        pieces = (
+            fitting.split_text_to_fit(text, lambda piece: build_message(piece).whole)
+            if build_message("无").whole
+            else [text]
+        )
         for index, piece in enumerate(pieces):
             self.send_template(build_message(piece, f"-{index}" if index else ""))
 
 
-def ask(url: str, body: bytes | None = None, headers: Mapping[str, str] | None = None) -> dict[str, Any]:
+def request_provider_json(
+    url: str, body: bytes | None = None, headers: Mapping[str, str] | None = None
+) -> dict[str, Any]:
     """Return a provider's JSON response whatever its status, or raise OSError; POST if there is a body."""
     try:
         try:
@@ -138,7 +151,7 @@ def ask(url: str, body: bytes | None = None, headers: Mapping[str, str] | None =
         raise OSError("the provider's answer cannot be read") from error
 
 
-def download(url: str, largest: int) -> bytes:
+def download_from_provider(url: str, largest: int) -> bytes:
     """Return a response body; raise OSError if it is cut off, UndeliverableError if over `largest` bytes."""
     try:
         with urlopen(url, timeout=TIMEOUT) as response:  # noqa: S310 - fixed hosts
@@ -153,7 +166,7 @@ def download(url: str, largest: int) -> bytes:
     return data
 
 
-def refused(code: object, *, final: bool = False) -> OSError:
+def log_provider_refusal(code: object, *, final: bool = False) -> OSError:
     """Log a provider's error code and return the exception to raise.
 
     The provider's text is not logged: it may quote the message.

@@ -10,8 +10,8 @@ from django.core.mail import EmailMessage
 from django.core.validators import validate_email
 from django.utils import timezone
 
-from mulin.core.notifications.gateways.provider import refused, setting
-from mulin.core.notifications.message import Message, UndeliverableError, of_text
+from mulin.core.notifications.gateways.provider import get_required_gateway_setting, log_provider_refusal
+from mulin.core.notifications.message import Message, UndeliverableError, build_text_message
 from mulin.core.notifications.ports import SettingError
 
 PERMANENT = 500  # SMTP replies from here on mean that trying again will not help
@@ -22,8 +22,8 @@ class SmtpMail:
     """The e-mail gateway, selected by `MULIN_EMAIL=smtp`."""
 
     def __init__(self, _way: str) -> None:
-        setting("MULIN_EMAIL_HOST")
-        self.sender = setting("MULIN_EMAIL_FROM")
+        get_required_gateway_setting("MULIN_EMAIL_HOST")
+        self.sender = get_required_gateway_setting("MULIN_EMAIL_FROM")
         if (settings.MULIN_GATEWAYS.get("MULIN_EMAIL_SECURITY") or "ssl").lower() not in SECURITY:
             words = ", ".join(SECURITY)
             raise SettingError(f"MULIN_EMAIL_SECURITY 只能写 {words}。", f"MULIN_EMAIL_SECURITY is one of {words}.")
@@ -32,7 +32,7 @@ class SmtpMail:
 
     def send(self, *, to: str, text: str, key: str) -> None:
         """Send free text, or raise OSError."""
-        self.send_message(of_text(to, text, key, timezone.now()))
+        self.send_message(build_text_message(to, text, key, timezone.now()))
 
     def send_message(self, message: Message) -> None:
         """Send the whole text and its link. The subject names only the community, as others may see it."""
@@ -52,4 +52,4 @@ class SmtpMail:
             mail.send()
         except SMTPRecipientsRefused as fault:
             code = max(code for code, _text in fault.recipients.values())
-            raise refused(code, final=code >= PERMANENT) from None  # the server's text quotes the address
+            raise log_provider_refusal(code, final=code >= PERMANENT) from None  # the server's text quotes the address

@@ -10,10 +10,16 @@ from urllib.parse import urlencode
 from django.conf import settings
 from django.core.cache import cache
 
-from mulin.core.notifications.gateways.provider import Account, FittingGateway, ask, download, refused
+from mulin.core.notifications.gateways.provider import (
+    Account,
+    FittingGateway,
+    download_from_provider,
+    log_provider_refusal,
+    request_provider_json,
+)
 from mulin.core.notifications.message import Message, UndeliverableError
 from mulin.core.notifications.ports import OPENID, SettingError
-from mulin.core.notifications.wechat_messages import AES_KEY, Envelope
+from mulin.core.notifications.wechat_messages import AES_KEY, WeChatEnvelope
 
 API = "https://api.weixin.qq.com"
 AUTHORIZE = "https://open.weixin.qq.com/connect/oauth2/authorize"
@@ -40,11 +46,13 @@ TYPES = {  # a variable's name is its type and a number
 }
 
 
-def _post(path: str, body: dict[str, Any]) -> dict[str, Any]:
-    return ask(API + path, json.dumps(body, ensure_ascii=False).encode(), {"Content-Type": "application/json"})
+def _post_to_wechat(path: str, body: dict[str, Any]) -> dict[str, Any]:
+    return request_provider_json(
+        API + path, json.dumps(body, ensure_ascii=False).encode(), {"Content-Type": "application/json"}
+    )
 
 
-def _read_envelope(app_id: str) -> Envelope | None:
+def _read_envelope(app_id: str) -> WeChatEnvelope | None:
     """Read the settings for receiving WeChat messages; return None without a token."""
     token, key = (settings.MULIN_GATEWAYS.get(f"MULIN_WECHAT_{name}", "") for name in ("TOKEN", "AES_KEY"))
     if key and not token:
@@ -53,7 +61,7 @@ def _read_envelope(app_id: str) -> Envelope | None:
         raise SettingError(
             "MULIN_WECHAT_AES_KEY 应是 43 位字母和数字。", "MULIN_WECHAT_AES_KEY must be 43 letters and digits."
         )
-    return Envelope(app_id, token, key) if token else None
+    return WeChatEnvelope(app_id, token, key) if token else None
 
 
 class OfficialAccount(FittingGateway):
@@ -86,20 +94,20 @@ class OfficialAccount(FittingGateway):
         # The cached access token may have expired: try once more with a new one.
         for fresh in (False, True):
             query = urlencode({"access_token": self._get_access_token(fresh=fresh)})
-            code = _post(f"/cgi-bin/message/template/send?{query}", body).get("errcode")
+            code = _post_to_wechat(f"/cgi-bin/message/template/send?{query}", body).get("errcode")
             if code not in STALE_TOKEN:
                 break
         if code != 0:
-            raise refused(code, final=code in UNREACHABLE)
+            raise log_provider_refusal(code, final=code in UNREACHABLE)
 
     def _get_access_token(self, *, fresh: bool) -> str:
         """Return WeChat's stable access token, which does not invalidate those of other programs on the account."""
         key = f"mulin.wechat.{self.account.id}"
         if not fresh and (known := cache.get(key)):
             return str(known)
-        answer = _post("/cgi-bin/stable_token", {"grant_type": "client_credential", **self.credentials})
+        answer = _post_to_wechat("/cgi-bin/stable_token", {"grant_type": "client_credential", **self.credentials})
         if "access_token" not in answer:
-            raise refused(answer.get("errcode"))
+            raise log_provider_refusal(answer.get("errcode"))
         cache.set(key, answer["access_token"], answer.get("expires_in", 0))
         return str(answer["access_token"])
 
@@ -107,7 +115,7 @@ class OfficialAccount(FittingGateway):
         """Download a WeChat message's photo or audio; raise OSError on a JSON response, which is a refusal."""
         for fresh in (False, True):
             query = urlencode({"access_token": self._get_access_token(fresh=fresh), "media_id": media_id})
-            data = download(f"{API}/cgi-bin/media/get?{query}", LARGEST_MEDIA)
+            data = download_from_provider(f"{API}/cgi-bin/media/get?{query}", LARGEST_MEDIA)
             if data and not data.startswith(b"{"):
                 return data
             try:
@@ -116,7 +124,7 @@ class OfficialAccount(FittingGateway):
                 code = None
             if code not in STALE_TOKEN:
                 break
-        raise refused(code, final=code == NO_SUCH_MEDIA)
+        raise log_provider_refusal(code, final=code == NO_SUCH_MEDIA)
 
     def authorize_url(self, back: str, state: str = "") -> str:
         """Return the WeChat OAuth URL that redirects to `back` with a code; WeChat requires this parameter order."""
@@ -128,7 +136,7 @@ class OfficialAccount(FittingGateway):
     def openid(self, code: str) -> str:
         """Exchange an OAuth code for the user's openid, or raise OSError."""
         query = urlencode({**self.credentials, "code": code, "grant_type": "authorization_code"})
-        answer = ask(f"{API}/sns/oauth2/access_token?{query}")
+        answer = request_provider_json(f"{API}/sns/oauth2/access_token?{query}")
         if "openid" not in answer or answer.get("is_snapshotuser"):  # a preview's openid is nobody's
-            raise refused(answer.get("errcode"))
+            raise log_provider_refusal(answer.get("errcode"))
         return str(answer["openid"])

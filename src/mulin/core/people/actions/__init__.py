@@ -8,38 +8,46 @@ Data subject requests and their answers are entries, because they must be provab
 references and seals. Merging two records of one person, and undoing that, are entries too.
 """
 
-from mulin.core.people.actions.consents import give_consent, give_consents, withdraw_consent
-from mulin.core.people.actions.delegations import delegate, end_delegation
-from mulin.core.people.actions.many import Listed, register_many
-from mulin.core.people.actions.merging import leave_second_home, merge_people, say_different, take_apart
-from mulin.core.people.actions.moving import mark_left, move, stay
-from mulin.core.people.actions.registering import add_person, edit_person, find_or_add, person_version
-from mulin.core.people.actions.rights import FIELDS, Wrong, ask, correct, erase, give_copy, refuse
+from mulin.core.people.actions.consents import record_consent, record_consents_in_bulk, withdraw_consent
+from mulin.core.people.actions.delegations import create_delegation, end_delegation
+from mulin.core.people.actions.many import ImportedPerson, bulk_register_people
+from mulin.core.people.actions.merging import merge_people, record_not_duplicates, remove_second_home, unmerge_people
+from mulin.core.people.actions.moving import move_person, record_departure, undo_departure
+from mulin.core.people.actions.registering import add_person, compute_person_version, find_or_add_person, update_person
+from mulin.core.people.actions.rights import (
+    FIELDS,
+    Correction,
+    create_data_request,
+    grant_copy_request,
+    grant_correction_request,
+    grant_erasure_request,
+    refuse_data_request,
+)
 
 __all__ = [
     "FIELDS",
-    "Listed",
-    "Wrong",
+    "Correction",
+    "ImportedPerson",
     "add_person",
-    "ask",
-    "correct",
-    "delegate",
-    "edit_person",
+    "bulk_register_people",
+    "compute_person_version",
+    "create_data_request",
+    "create_delegation",
     "end_delegation",
-    "erase",
-    "find_or_add",
-    "give_consent",
-    "give_consents",
-    "give_copy",
-    "leave_second_home",
-    "mark_left",
+    "find_or_add_person",
+    "grant_copy_request",
+    "grant_correction_request",
+    "grant_erasure_request",
     "merge_people",
-    "move",
-    "person_version",
-    "refuse",
-    "register_many",
-    "say_different",
-    "stay",
-    "take_apart",
+    "move_person",
+    "record_consent",
+    "record_consents_in_bulk",
+    "record_departure",
+    "record_not_duplicates",
+    "refuse_data_request",
+    "remove_second_home",
+    "undo_departure",
+    "unmerge_people",
+    "update_person",
     "withdraw_consent",
 ]

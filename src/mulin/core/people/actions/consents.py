@@ -10,25 +10,25 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
-from mulin.core.events import ConsentWithdrawn, publish
+from mulin.core.events import ConsentWithdrawn, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import consent
 from mulin.core.people.models import Consent, Person, Purpose
-from mulin.core.people.queries import facts
-from mulin.core.places.normal import tidy
-from mulin.core.records.days import local_day
+from mulin.core.people.queries import load_consent_facts
+from mulin.core.places.normal import collapse_whitespace
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 LONGEST_WORDING = 300
 
 
-def _need(by: Viewer, person: Person) -> None:
+def _require_self_or_editor(by: Viewer, person: Person) -> None:
     own = bool(by.person) and by.person == str(person.uuid)
-    if not own and by.ref != gate.SYSTEM.ref and not gate.may(by, "people.edit", person):
+    if not own and by.ref != gate.SYSTEM.ref and not gate.has_permission(by, "people.edit", person):
         raise Http404
 
 
-def give_consent(
+def record_consent(
     *,
     person: Person,
     purpose: str,
@@ -43,8 +43,8 @@ def give_consent(
     `given_by` is the delegate who consented on the person's behalf. An identical consent that has not been
     withdrawn is returned unchanged.
     """
-    _need(by, person)
-    sentence, about = tidy(wording), tidy(subject)
+    _require_self_or_editor(by, person)
+    sentence, about = collapse_whitespace(wording), collapse_whitespace(subject)
     if purpose not in Purpose.values:
         raise Refusal(_("没有这一项用途。"))
     if not sentence or len(sentence) > LONGEST_WORDING:
@@ -53,10 +53,10 @@ def give_consent(
         raise Refusal(_("同意的事情请写编号。"))
     with transaction.atomic():
         Person.objects.select_for_update(no_key=True).get(pk=person.pk)
-        known, day = facts(person), local_day(now)
-        if given_by is not None and not consent.may_answer_for(known, str(given_by.uuid), purpose, day):
+        known, day = load_consent_facts(person), to_local_date(now)
+        if given_by is not None and not consent.may_act_as_delegate(known, str(given_by.uuid), purpose, day):
             raise Refusal(_("%(name)s 没有受托代为同意这一项，请先登记委托。") % {"name": given_by.name})
-        if given_by is None and consent.is_child(known.birth_year, day, known.birth_date):
+        if given_by is None and consent.may_be_under_14(known.birth_year, day, known.birth_date):
             raise Refusal(_("未满十四周岁，要由监护人同意：请先登记监护人的委托。"))
         standing = Consent.objects.filter(
             person=person, purpose=purpose, subject=about, wording=sentence, given_by=given_by, withdrawn_at=None
@@ -72,19 +72,19 @@ def give_consent(
         )
 
 
-def give_consents(*, people: Sequence[Person], purpose: str, wording: str, by: Viewer, now: datetime) -> None:
+def record_consents_in_bulk(*, people: Sequence[Person], purpose: str, wording: str, by: Viewer, now: datetime) -> None:
     """Record the same signed consent form for several people at once.
 
     Refused if any of them is under 14: a guardian's consent is recorded one person at a time.
     """
-    sentence, day = tidy(wording), local_day(now)
+    sentence, day = collapse_whitespace(wording), to_local_date(now)
     if purpose not in Purpose.values:
         raise Refusal(_("没有这一项用途。"))
     if not sentence or len(sentence) > LONGEST_WORDING:
         raise Refusal(_("请写下本人同意的那句话，最多 300 个字。"))
     for person in people:
-        _need(by, person)
-        if consent.is_child(person.birth_year, day, person.birth_date):
+        _require_self_or_editor(by, person)
+        if consent.may_be_under_14(person.birth_year, day, person.birth_date):
             raise Refusal(_("未满十四周岁，要由监护人同意：请先登记监护人的委托。"))
     Consent.objects.bulk_create(
         Consent(person=person, purpose=purpose, wording=sentence, given_at=now, recorded_by=by.ref) for person in people
@@ -97,13 +97,13 @@ def withdraw_consent(*, person: Person, purpose: str, by: Viewer, now: datetime,
     A withdrawal is never refused. `ConsentWithdrawn` is published in the same transaction, also where the
     consent was given elsewhere (on a paper slip).
     """
-    _need(by, person)
-    about = None if subject is None else tidy(subject)
+    _require_self_or_editor(by, person)
+    about = None if subject is None else collapse_whitespace(subject)
     with transaction.atomic():
         rows = Consent.objects.filter(person=person, purpose=purpose, withdrawn_at=None)
         if about is not None:
             rows = rows.filter(subject=about)
         count = rows.update(withdrawn_at=now)
         # Published even if no row changed: an app may hold a consent of its own for this purpose.
-        publish(ConsentWithdrawn(str(person.uuid), purpose, about or "", by.ref, now))
+        publish_event(ConsentWithdrawn(str(person.uuid), purpose, about or "", by.ref, now))
     return count

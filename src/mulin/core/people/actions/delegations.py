@@ -12,21 +12,21 @@ from django.utils.translation import gettext_lazy
 from mulin.core.gate import Viewer
 from mulin.core.people.life_events import fill_vacancy
 from mulin.core.people.models import Delegation, Person, Purpose
-from mulin.core.people.own_life_events import name_proxy_vacancy
-from mulin.core.places.permission import need_at
-from mulin.core.records.days import local_day
+from mulin.core.people.own_life_events import build_delegate_vacancy_key
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 VOICE = "voice"
 RIGHTS = "rights"
-ENTRUSTABLE = [
+DELEGABLE_PURPOSES = [
     (VOICE, gettext_lazy("代为反映、查问和评议")),
     (RIGHTS, gettext_lazy("代为查、改、删资料")),
     *Purpose.choices,
 ]
 
 
-def check_days(starts_on: date, ends_on: date | None) -> None:
+def validate_date_range(starts_on: date, ends_on: date | None) -> None:
     """Refuse a year outside 1900 to 2100, or an end date before the start date."""
     for day in (starts_on, ends_on):
         if day is not None and not 1900 <= day.year <= 2100:
@@ -35,7 +35,7 @@ def check_days(starts_on: date, ends_on: date | None) -> None:
         raise Refusal(_("结束的日子不能早于开始的日子。"))
 
 
-def delegate(
+def create_delegation(
     *,
     principal: Person,
     delegate: Person,
@@ -46,15 +46,15 @@ def delegate(
     ends_on: date | None = None,
 ) -> Delegation:
     """Record that one person may act for another, for the given purposes and dates."""
-    need_at(by, "people.edit", principal.place_path)
-    known = [code for code, _label in ENTRUSTABLE]
+    require_permission_at(by, "people.edit", principal.place_path)
+    known = [code for code, _label in DELEGABLE_PURPOSES]
     wanted = set(purposes)
     if principal.pk == delegate.pk:
         raise Refusal(_("不能委托自己。"))
     if not wanted or not wanted <= set(known):
         raise Refusal(_("请选委托做哪些事。"))
-    check_days(starts_on, ends_on)
-    fill_vacancy(name_proxy_vacancy(principal))
+    validate_date_range(starts_on, ends_on)
+    fill_vacancy(build_delegate_vacancy_key(principal))
     return Delegation.objects.create(
         principal=principal,
         delegate=delegate,
@@ -67,13 +67,13 @@ def delegate(
 
 def end_delegation(*, delegation: Delegation, by: Viewer, now: datetime, on: date | None = None) -> Delegation:
     """End a delegation on the given day: by default today, or its first day if it has not begun."""
-    need_at(by, "people.edit", delegation.principal.place_path)
+    require_permission_at(by, "people.edit", delegation.principal.place_path)
     with transaction.atomic():
         row = Delegation.objects.select_for_update(of=("self",)).select_related("principal").get(pk=delegation.pk)
-        day = on or max(local_day(now), row.starts_on)
+        day = on or max(to_local_date(now), row.starts_on)
         if row.ends_on is not None and row.ends_on <= day:
             raise Refusal(_("这个委托已经结束了。"))
-        check_days(row.starts_on, day)
+        validate_date_range(row.starts_on, day)
         row.ends_on = day
         row.save(update_fields=["ends_on"])
     return row

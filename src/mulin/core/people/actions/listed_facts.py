@@ -12,46 +12,46 @@ from django.utils.translation import gettext as _
 from mulin.core.gate import Viewer
 from mulin.core.people import encryption
 from mulin.core.people.models import SENSITIVE, IdentityNumber, Mark, Person
-from mulin.core.places.permission import need_at
+from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import Refusal
 
 BATCH = 500
-WRITTEN = ["value", "starts_on", "ends_on", "checked_on", "checked_by", "check_due_on"]
+UPDATED_FIELDS = ["value", "starts_on", "ends_on", "checked_on", "checked_by", "check_due_on"]
 
 
-def _need_verb(keys: Iterable[int], by: Viewer) -> None:
+def _require_sensitive_permission(keys: Iterable[int], by: Viewer) -> None:
     for path in Person.records.filter(pk__in=set(keys)).values_list("place_path", flat=True).distinct():
-        need_at(by, SENSITIVE, path)
+        require_permission_at(by, SENSITIVE, path)
 
 
-def save_listed_facts(
+def save_imported_facts(
     *, numbers: Mapping[int, str], marks: Sequence[Mark], by: Viewer, now: datetime
 ) -> list[IdentityNumber | Mark]:
     """Store validated identity numbers (by person's primary key) and new or changed marks; return the new rows."""
-    _need_verb([*numbers, *(mark.person_id for mark in marks)], by)
+    _require_sensitive_permission([*numbers, *(mark.person_id for mark in marks)], by)
     rows = [
-        encryption.encrypt(IdentityNumber(person_id=key, recorded_at=now, recorded_by=by.ref), number)
+        encryption.encrypt_identity_number(IdentityNumber(person_id=key, recorded_at=now, recorded_by=by.ref), number)
         for key, number in numbers.items()
     ]
     new = [mark for mark in marks if mark.pk is None]
     with transaction.atomic():
         IdentityNumber.objects.filter(person__in=list(numbers)).delete()  # those whose key is lost
         IdentityNumber.objects.bulk_create(rows, batch_size=BATCH)
-        Mark.objects.bulk_update([mark for mark in marks if mark.pk], WRITTEN, batch_size=BATCH)
+        Mark.objects.bulk_update([mark for mark in marks if mark.pk], UPDATED_FIELDS, batch_size=BATCH)
         Mark.objects.bulk_create(new, batch_size=BATCH)
     return [*rows, *new]
 
 
-def remove_listed_facts(*, rows: Sequence[IdentityNumber] | Sequence[Mark], by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def delete_imported_facts(*, rows: Sequence[IdentityNumber] | Sequence[Mark], by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Delete the identity numbers, or the marks, that an import created."""
-    _need_verb((row.person_id for row in rows), by)
+    _require_sensitive_permission((row.person_id for row in rows), by)
     if rows:
         type(rows[0]).objects.filter(pk__in=[row.pk for row in rows]).delete()
 
 
 def restore_mark(*, mark: Mark, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Restore a mark's fields to the values they had before an import changed them."""
-    _need_verb([mark.person_id], by)
+    _require_sensitive_permission([mark.person_id], by)
     try:
         with transaction.atomic():
             Mark.objects.filter(pk=mark.pk).update(**values)

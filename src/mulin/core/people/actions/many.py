@@ -8,27 +8,27 @@ from datetime import date, datetime
 
 from django.db import transaction
 
-from mulin.core.events import PeopleMoved, publish
+from mulin.core.events import PeopleMoved, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import departures, search
 from mulin.core.people import phone as phones
-from mulin.core.people.actions.registering import LONGEST_NAME, check_home, clean_birth_year
+from mulin.core.people.actions.registering import LONGEST_NAME, clean_birth_year, require_residential_place
 from mulin.core.people.models import Household, Person
 from mulin.core.people.particulars import PARTICULARS
-from mulin.core.places.actions import clean_name
+from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.normal import name_key, tidy
-from mulin.core.places.permission import need_at
+from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.places.permission import require_permission_at
 
 BATCH = 500
-WRITTEN = [
+UPDATED_FIELDS = [
     "name", "name_key", "phone", "birth_year", "place", "place_path", "household", "source_key", "source_list",
     "left_on", "left_noted_at", *PARTICULARS,
 ]  # fmt: skip
 
 
 @dataclass(frozen=True)
-class Listed:
+class ImportedPerson:
     """One person's row in an imported list.
 
     `known` is the primary key of a person who is already registered; the name may then be empty.
@@ -49,52 +49,52 @@ class Listed:
     particulars: tuple[tuple[str, str | date], ...] = ()
 
 
-def register_many(*, listed: Sequence[Listed], by: Viewer, now: datetime) -> list[Person]:
+def bulk_register_people(*, listed: Sequence[ImportedPerson], by: Viewer, now: datetime) -> list[Person]:
     """Create the new people of a list and update the known ones in one transaction; return the new ones.
 
     An empty phone, birth year or list number changes nothing. A known person who had left is recorded as
     having returned.
     """
     for path in {one.place.path for one in listed}:
-        need_at(by, "people.edit", path)
+        require_permission_at(by, "people.edit", path)
     with transaction.atomic():
-        homes = _homes([one.place for one in listed])
+        homes = _get_or_create_households([one.place for one in listed])
         new = []
         for one in listed:
-            check_home(one.place)
+            require_residential_place(one.place)
             if one.known is None:
                 person = Person(added_at=now)
-                _write(person, one, homes, now)
+                _copy_row_to_person(person, one, homes, now)
                 person.left_on, person.left_noted_at = one.left_on, one.left_on and now
                 person.left_day_unknown = one.left_day_unknown
                 new.append(person)
         Person.objects.bulk_create(new, batch_size=BATCH)
-        search.name_all(new)
+        search.index_people(new)
         changes = {one.known: one for one in listed if one.known is not None}
         keys = list(changes)
         moved, returned = list[str](), list[Person]()
         for start in range(0, len(keys), BATCH):
             for person in Person.objects.select_for_update(no_key=True).filter(pk__in=keys[start : start + BATCH]):
-                need_at(by, "people.edit", person.place_path)
+                require_permission_at(by, "people.edit", person.place_path)
                 if changes[person.pk].place.pk != person.place_id:
                     moved.append(str(person.uuid))
                 if person.left_on:
                     returned.append(person)
-                _write(person, changes[person.pk], homes, now)
-                search.name(person)
-                person.save(update_fields=[*WRITTEN])
+                _copy_row_to_person(person, changes[person.pk], homes, now)
+                search.index_person(person)
+                person.save(update_fields=[*UPDATED_FIELDS])
         for start in range(0, len(returned), BATCH):
             departures.record_return(returned[start : start + BATCH], by=by, now=now)
         for start in range(0, len(moved), BATCH):
-            publish(PeopleMoved(tuple(moved[start : start + BATCH]), now))
+            publish_event(PeopleMoved(tuple(moved[start : start + BATCH]), now))
     return new
 
 
-def _write(person: Person, one: Listed, homes: dict[int, Household | None], now: datetime) -> None:
+def _copy_row_to_person(person: Person, one: ImportedPerson, homes: dict[int, Household | None], now: datetime) -> None:
     if one.name or not person.name:
-        person.name = clean_name(one.name, LONGEST_NAME)
-        person.name_key = name_key(person.name)
-    person.phone = phones.clean(one.phone) or person.phone
+        person.name = clean_place_name(one.name, LONGEST_NAME)
+        person.name_key = build_name_key(person.name)
+    person.phone = phones.clean_phone_number(one.phone) or person.phone
     person.birth_year = clean_birth_year(one.birth_year, now) or person.birth_year
     if person.birth_date and person.birth_date.year != person.birth_year:
         person.birth_date = None
@@ -103,14 +103,14 @@ def _write(person: Person, one: Listed, homes: dict[int, Household | None], now:
     if person.birth_date:
         person.birth_year = person.birth_date.year
     if one.source_key:
-        person.source_key, person.source_list = tidy(one.source_key)[:80], one.source_list
+        person.source_key, person.source_list = collapse_whitespace(one.source_key)[:80], one.source_list
     person.left_on = person.left_noted_at = None
     if person.place_id != one.place.pk:
         person.place, person.place_path = one.place, one.place.path
         person.household = homes.get(one.place.pk)
 
 
-def _homes(places: Sequence[Place]) -> dict[int, Household | None]:
+def _get_or_create_households(places: Sequence[Place]) -> dict[int, Household | None]:
     """Return each door's household, creating it if missing; None where a door has several to choose from."""
     doors = list({place.pk: place for place in places if place.kind == Kind.DOOR}.values())
     found: dict[int, Household | None] = {}

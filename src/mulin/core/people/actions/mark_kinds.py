@@ -10,26 +10,26 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.people import facts
-from mulin.core.people.mark_rules import check_allowed, check_not_held
+from mulin.core.people.mark_rules import require_allowed_subject, require_not_stored_elsewhere
 from mulin.core.people.models import APPROVE, SENSITIVE, Mark, MarkKind
-from mulin.core.people.particulars import clean_plain_text
+from mulin.core.people.particulars import clean_unencrypted_text
 from mulin.core.places.models import Place
-from mulin.core.places.normal import name_key
-from mulin.core.places.permission import need_at
-from mulin.core.refusals import Refusal, need
+from mulin.core.places.normal import build_name_key
+from mulin.core.places.permission import require_permission_at
+from mulin.core.refusals import Refusal, require
 
 LONGEST_PERIOD = 60  # months
 
 
-def _check_name(name: str, path: str, by: Viewer) -> None:
-    check_not_held(name)
+def _validate_kind_name(name: str, path: str, by: Viewer) -> None:
+    require_not_stored_elsewhere(name)
     others = MarkKind.objects.filter(retired_at=None).values_list("name", "place_path")
-    near = {name_key(other) for other, at in others if at.startswith(path) or path.startswith(at)}
-    taken = name_key(name) in near or facts.find_fact(name, facts.list_facts(by, path))
-    need(not taken, _("已经有“%(name)s”这一项了，不用再设。") % {"name": name})
+    near = {build_name_key(other) for other, at in others if at.startswith(path) or path.startswith(at)}
+    taken = build_name_key(name) in near or facts.find_fact_by_heading(name, facts.list_facts(by, path))
+    require(not taken, _("已经有“%(name)s”这一项了，不用再设。") % {"name": name})
 
 
-def propose_kind(
+def propose_mark_kind(
     *,
     place: Place,
     name: str,
@@ -41,17 +41,21 @@ def propose_kind(
     type: str = MarkKind.Type.FLAG,  # noqa: A002 - the name of the column
 ) -> MarkKind:
     """Propose a kind of resident mark for a community or the street; it cannot be used until approved."""
-    need_at(by, SENSITIVE, place.path)
-    name, purpose, ground = clean_plain_text(name, 20), clean_plain_text(purpose, 200), clean_plain_text(ground, 200)
+    require_permission_at(by, SENSITIVE, place.path)
+    name, purpose, ground = (
+        clean_unencrypted_text(name, 20),
+        clean_unencrypted_text(purpose, 200),
+        clean_unencrypted_text(ground, 200),
+    )
     purpose, ground = purpose.rstrip("。."), ground.rstrip("。.")  # the notice adds the full stop
-    need(name and purpose and ground, _("名称、用途和依据都要写，它们会写进隐私说明。"))
-    need(type in MarkKind.Type.values, _("请从列表里选一项。"))
-    need(1 <= months <= LONGEST_PERIOD, _("核实周期要在 1 到 %(most)s 个月之间。") % {"most": LONGEST_PERIOD})
-    check_allowed(name)
-    check_allowed(purpose)
+    require(name and purpose and ground, _("名称、用途和依据都要写，它们会写进隐私说明。"))
+    require(type in MarkKind.Type.values, _("请从列表里选一项。"))
+    require(1 <= months <= LONGEST_PERIOD, _("核实周期要在 1 到 %(most)s 个月之间。") % {"most": LONGEST_PERIOD})
+    require_allowed_subject(name)
+    require_allowed_subject(purpose)
     with transaction.atomic():
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # one of two presses proposes it
-        _check_name(name, place.path, by)
+        _validate_kind_name(name, place.path, by)
         key = uuid4()
         return MarkKind.objects.create(
             uuid=key,
@@ -67,30 +71,30 @@ def propose_kind(
         )
 
 
-def _lock(kind: MarkKind) -> MarkKind:
+def _lock_mark_kind(kind: MarkKind) -> MarkKind:
     row = MarkKind.objects.select_for_update().filter(pk=kind.pk, retired_at=None).first()
     if row is None:
         raise Refusal(_("这个标签已经撤回、驳回或停用了。"))
     return row
 
 
-def approve_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> None:
+def approve_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> None:
     """Approve another worker's proposed mark kind, which also adds it to the privacy notice."""
-    need_at(by, APPROVE, kind.place_path)
+    require_permission_at(by, APPROVE, kind.place_path)
     with transaction.atomic():
-        row = _lock(kind)
-        need(row.proposed_by != by.ref, _("自己提交的标签，要由另一位社区书记或街道办审核。"))
+        row = _lock_mark_kind(kind)
+        require(row.proposed_by != by.ref, _("自己提交的标签，要由另一位社区书记或街道办审核。"))
         if row.approved_at is None:
             row.approved_at, row.approved_by = now, by.ref
             row.save(update_fields=["approved_at", "approved_by"])
 
 
-def retire_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> int:
+def retire_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> int:
     """Decline, withdraw or retire a mark kind, delete its marks and return how many were deleted."""
     with transaction.atomic():
-        row = _lock(kind)
+        row = _lock_mark_kind(kind)
         is_own_proposal = row.approved_at is None and row.proposed_by == by.ref
-        need_at(by, SENSITIVE if is_own_proposal else APPROVE, row.place_path)
+        require_permission_at(by, SENSITIVE if is_own_proposal else APPROVE, row.place_path)
         row.retired_at = now
         row.save(update_fields=["retired_at"])
         return Mark.objects.filter(kind=row.code).delete()[0]

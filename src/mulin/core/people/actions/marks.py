@@ -10,52 +10,56 @@ from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
-from mulin.core.people.mark_kinds import list_kinds_at, map_kinds
-from mulin.core.people.mark_rules import check_allowed, compute_check_due
+from mulin.core.people.mark_kinds import get_mark_kinds_by_code, list_mark_kinds_at
+from mulin.core.people.mark_rules import compute_review_date, require_allowed_subject
 from mulin.core.people.models import SENSITIVE, Mark, MarkKind, Person
-from mulin.core.people.particulars import clean_plain_text
-from mulin.core.places.permission import need_at
-from mulin.core.records.days import local_day
-from mulin.core.refusals import Refusal, need
+from mulin.core.people.particulars import clean_unencrypted_text
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal, require
 
 LONGEST_VALUE = 80
 
 
-def clean_value(kind: MarkKind, text: str) -> str:
+def clean_mark_value(kind: MarkKind, text: str) -> str:
     """Validate and normalise the detail text of a mark."""
-    value = clean_plain_text(text, LONGEST_VALUE)
-    check_allowed(value)
-    need(value or kind.type != MarkKind.Type.TEXT, _("“%(name)s”要写内容。") % {"name": kind.title})
+    value = clean_unencrypted_text(text, LONGEST_VALUE)
+    require_allowed_subject(value)
+    require(value or kind.type != MarkKind.Type.TEXT, _("“%(name)s”要写内容。") % {"name": kind.title})
     return value
 
 
-def note_check(mark: Mark, kind: MarkKind, viewer: Viewer, today: date) -> None:
+def set_mark_checked(mark: Mark, kind: MarkKind, viewer: Viewer, today: date) -> None:
     """Set a mark as confirmed today and compute its next review date; the caller saves."""
-    mark.checked_on, mark.checked_by, mark.check_due_on = today, viewer.ref, compute_check_due(today, kind.months)
+    mark.checked_on, mark.checked_by, mark.check_due_on = today, viewer.ref, compute_review_date(today, kind.months)
 
 
-def _check_days(starts_on: date | None, ends_on: date | None) -> None:
-    need(not (starts_on and ends_on and ends_on < starts_on), _("结束日期不能早于开始日期。"))
+def _validate_date_order(starts_on: date | None, ends_on: date | None) -> None:
+    require(not (starts_on and ends_on and ends_on < starts_on), _("结束日期不能早于开始日期。"))
 
 
-def _lock(mark: Mark, by: Viewer) -> Mark:
+def _lock_person_and_reload_mark(mark: Mark, by: Viewer) -> Mark:
     """Reload a mark with its person's row locked, so that two workers cannot add two marks of one kind."""
-    need_at(by, SENSITIVE, Person.records.select_for_update(no_key=True).get(pk=mark.person_id).place_path)
+    require_permission_at(
+        by, SENSITIVE, Person.records.select_for_update(no_key=True).get(pk=mark.person_id).place_path
+    )
     row = Mark.objects.filter(pk=mark.pk).first()
     if row is None:
         raise Refusal(_("这个标签已经删除了。"))
     return row
 
 
-def _check_alone(mark: Mark, kind: MarkKind, today: date) -> None:
+def _require_no_duplicate_mark(mark: Mark, kind: MarkKind, today: date) -> None:
     """Refuse a mark if the person has another of the same kind and neither has ended."""
     running = Q(ends_on=None) | Q(ends_on__gte=today)
     if mark.ends_on is None or mark.ends_on >= today:
         others = Mark.objects.filter(running, person=mark.person_id, kind=mark.kind).exclude(pk=mark.pk)
-        need(not others.exists(), _("已经有“%(name)s”这个标签了。情况变了，请修改原来那一个。") % {"name": kind.title})
+        require(
+            not others.exists(), _("已经有“%(name)s”这个标签了。情况变了，请修改原来那一个。") % {"name": kind.title}
+        )
 
 
-def add_mark(
+def add_resident_mark(
     *,
     person: Person,
     kind: str,
@@ -67,44 +71,51 @@ def add_mark(
 ) -> Mark:
     """Add a mark to a person; its kind must be in use where the person lives."""
     with transaction.atomic():
-        row, today = Person.records.select_for_update(no_key=True).get(pk=person.pk), local_day(now)
-        need_at(by, SENSITIVE, row.place_path)
-        need(row.merged_into_id is None, _("这份档案已经合并或删除，请重新打开。"))
-        known = next((one for one in list_kinds_at([row.place_path]) if one.code == kind), None)
+        row, today = Person.records.select_for_update(no_key=True).get(pk=person.pk), to_local_date(now)
+        require_permission_at(by, SENSITIVE, row.place_path)
+        require(row.merged_into_id is None, _("这份档案已经合并或删除，请重新打开。"))
+        known = next((one for one in list_mark_kinds_at([row.place_path]) if one.code == kind), None)
         if known is None:
             raise Refusal(_("这个标签没有在这个社区启用。"))
-        _check_days(starts_on, ends_on)
-        mark = Mark(person=row, kind=kind, value=clean_value(known, value), starts_on=starts_on, ends_on=ends_on)
-        _check_alone(mark, known, today)
-        note_check(mark, known, by, today)
+        _validate_date_order(starts_on, ends_on)
+        mark = Mark(person=row, kind=kind, value=clean_mark_value(known, value), starts_on=starts_on, ends_on=ends_on)
+        _require_no_duplicate_mark(mark, known, today)
+        set_mark_checked(mark, known, by, today)
         mark.save()
     return mark
 
 
-def edit_mark(
+def update_resident_mark(
     *, mark: Mark, value: str, starts_on: date | None, ends_on: date | None, by: Viewer, now: datetime
 ) -> Mark:
     """Update a mark's detail and dates, which can end or reopen it; this also counts as a review."""
     with transaction.atomic():
-        row, kind, today = _lock(mark, by), map_kinds()[mark.kind], local_day(now)
-        _check_days(starts_on, ends_on)
-        row.value, row.starts_on, row.ends_on = clean_value(kind, value), starts_on, ends_on
-        _check_alone(row, kind, today)
-        note_check(row, kind, by, today)
+        row, kind, today = (
+            _lock_person_and_reload_mark(mark, by),
+            get_mark_kinds_by_code()[mark.kind],
+            to_local_date(now),
+        )
+        _validate_date_order(starts_on, ends_on)
+        row.value, row.starts_on, row.ends_on = clean_mark_value(kind, value), starts_on, ends_on
+        _require_no_duplicate_mark(row, kind, today)
+        set_mark_checked(row, kind, by, today)
         row.save()
     return row
 
 
 def confirm_marks(*, marks: Sequence[Mark], by: Viewer, now: datetime) -> None:
     """Record that these marks were reviewed and are still true."""
-    rows, kinds = list(Mark.objects.filter(pk__in=[one.pk for one in marks]).select_related("person")), map_kinds()
+    rows, kinds = (
+        list(Mark.objects.filter(pk__in=[one.pk for one in marks]).select_related("person")),
+        get_mark_kinds_by_code(),
+    )
     for row in rows:
-        need_at(by, SENSITIVE, row.person.place_path)
-        note_check(row, kinds[row.kind], by, local_day(now))
+        require_permission_at(by, SENSITIVE, row.person.place_path)
+        set_mark_checked(row, kinds[row.kind], by, to_local_date(now))
     Mark.objects.bulk_update(rows, ["checked_on", "checked_by", "check_due_on"])
 
 
-def remove_mark(*, mark: Mark, by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def delete_resident_mark(*, mark: Mark, by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Delete a mark that was recorded by mistake."""
     with transaction.atomic():
-        _lock(mark, by).delete()
+        _lock_person_and_reload_mark(mark, by).delete()

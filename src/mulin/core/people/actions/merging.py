@@ -13,19 +13,19 @@ from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.core.events import PeopleMoved, PersonLeft, PersonStayed, publish
+from mulin.core.events import PeopleMoved, PersonLeft, PersonStayed, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import departures, merging, search
 from mulin.core.people.entry_text import LIST_KIND, LIST_TITLE
-from mulin.core.people.merging import Merging
+from mulin.core.people.merging import MergeContext
 from mulin.core.people.models import Departure, Different, Merge, Person
-from mulin.core.places.acts import Acts, acts_of
-from mulin.core.places.permission import need_at
-from mulin.core.places.queries import community_path
-from mulin.core.refusals import Refusal, need
+from mulin.core.places.acts import PlaceEntryWriter, write_place_entries
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.queries import get_community_path
+from mulin.core.refusals import Refusal, require
 
 HOME = "home"
-CHOSEN = {
+SELECTABLE_FIELDS = {
     "name": ("name", "name_key"),
     HOME: ("place", "place_path", "household", "left_on", "left_noted_at", "left_day_unknown"),
     "phone": ("phone",),
@@ -35,13 +35,13 @@ CHOSEN = {
 
 
 @contextmanager
-def _acting(person: Person, by: Viewer, now: datetime) -> Iterator[Acts]:
-    path = community_path(person.place_path) or person.place_path
-    with acts_of(path, kind=LIST_KIND, title=LIST_TITLE, by=by, now=now) as acts:
+def _write_community_entries(person: Person, by: Viewer, now: datetime) -> Iterator[PlaceEntryWriter]:
+    path = get_community_path(person.place_path) or person.place_path
+    with write_place_entries(path, kind=LIST_KIND, title=LIST_TITLE, by=by, now=now) as acts:
         yield acts
 
 
-def _both(one: Person, other: Person, by: Viewer) -> tuple[Person, Person]:
+def _lock_both_people(one: Person, other: Person, by: Viewer) -> tuple[Person, Person]:
     """Lock and reload two people; raise 404 if either is gone or the actor may not edit them."""
     # Locked in primary key order, so that two concurrent merges cannot deadlock.
     rows = Person.records.select_for_update().select_related(None).filter(pk__in=[one.pk, other.pk]).order_by("pk")
@@ -49,7 +49,7 @@ def _both(one: Person, other: Person, by: Viewer) -> tuple[Person, Person]:
     if one.pk not in found or other.pk not in found:
         raise Http404
     for row in found.values():
-        need_at(by, "people.edit", row.place_path)
+        require_permission_at(by, "people.edit", row.place_path)
     return found[one.pk], found[other.pk]
 
 
@@ -64,7 +64,7 @@ def merge_people(
 ) -> Person:
     """Merge two records of the same person and return the record that is kept.
 
-    `taken` lists the keys of `CHOSEN` whose values come from the other record. Values that the kept record
+    `taken` lists the keys of `SELECTABLE_FIELDS` whose values come from the other record. Values that the kept record
     lacks are always taken from the other. With `two_homes` the person lives at both addresses.
     When a resident and a guest are merged, the resident's record is kept.
     """
@@ -72,18 +72,18 @@ def merge_people(
         keep, other, taken = other, keep, ()
     if other.guest:
         taken, two_homes = [name for name in taken if name != HOME], False
-    need(keep.pk != other.pk, _("这就是同一份登记。"))
-    with transaction.atomic(), _acting(keep, by, now) as acts:
-        kept, gone = _both(keep, other, by)
+    require(keep.pk != other.pk, _("这就是同一份登记。"))
+    with transaction.atomic(), _write_community_entries(keep, by, now) as acts:
+        kept, gone = _lock_both_people(keep, other, by)
         if kept.merged_into_id or gone.merged_into_id:
             raise Refusal(_("其中一份登记已经并到别的登记里了，请重新打开这一页。"))
-        work = Merging(kept, gone, by, now)
+        work = MergeContext(kept, gone, by, now)
         if (gone if HOME in taken else kept).left_on is None:
             departures.record_return((kept, gone), by=by, now=now)
         one_lived_here = kept.left_on is None or gone.left_on is None
-        merging.carry_over(work)
+        merging.apply_merge_rules(work)
         hers = Person.records.filter(pk=kept.pk)
-        for name, fields in CHOSEN.items():
+        for name, fields in SELECTABLE_FIELDS.items():
             unknown = name != HOME and not getattr(kept, name) and getattr(gone, name)
             if name in taken or unknown:
                 work.update_rows(hers, **{field: getattr(gone, field) for field in fields})
@@ -98,59 +98,59 @@ def merge_people(
         Merge.objects.create(other=gone, kept=kept, one_of_each=True, **made)
         kept.refresh_from_db()
         if kept.left_on and one_lived_here:
-            _end_links(kept, departures.has_died(kept), by, now)
-        search.name(kept)
-        search.forget(gone)
-        publish(PeopleMoved((str(kept.uuid),), now))
+            _apply_departure(kept, departures.has_died(kept), by, now)
+        search.index_person(kept)
+        search.remove_person_from_index(gone)
+        publish_event(PeopleMoved((str(kept.uuid),), now))
         acts.add_entry("people.merged", kept=str(kept.uuid), other=str(gone.uuid))
     return kept
 
 
-def _end_links(person: Person, died: bool, by: Viewer, now: datetime) -> None:  # noqa: FBT001
-    departures.end_links(person, died=died, by=by, now=now)
-    publish(PersonLeft(str(person.uuid), now))
+def _apply_departure(person: Person, died: bool, by: Viewer, now: datetime) -> None:  # noqa: FBT001
+    departures.run_departure_handlers(person, died=died, by=by, now=now)
+    publish_event(PersonLeft(str(person.uuid), now))
 
 
-def _part_departures(work: Merging, since: datetime) -> None:
+def _reassign_departures(work: MergeContext, since: datetime) -> None:
     """After an unmerge, restore what a departure ended for the person who stays, and end it for one who left."""
     later = Departure.objects.filter(person=work.kept, noted_at__gte=since)
     moments, died = sorted(set(later.values_list("noted_at", flat=True))), later.filter(died=True).exists()
     work.said += departures.undo_departures(later, by=work.by, now=work.now)
     for person in (work.kept, work.other):
         if person.left_on:
-            _end_links(person, (died and person == work.kept) or departures.has_died(person), work.by, work.now)
+            _apply_departure(person, (died and person == work.kept) or departures.has_died(person), work.by, work.now)
         else:
             for moment in moments:
-                publish(PersonStayed(str(person.uuid), moment, work.now))
+                publish_event(PersonStayed(str(person.uuid), moment, work.now))
 
 
-def take_apart(*, merge: Merge, by: Viewer, now: datetime, report: Callable[[str], object] | None = None) -> Person:
+def unmerge_people(*, merge: Merge, by: Viewer, now: datetime, report: Callable[[str], object] | None = None) -> Person:
     """Undo a merge, giving each record back its own data, and return the restored record.
 
     Data added since the merge stays with the kept record. `report` is called with a sentence for each
     thing that could not be restored.
     """
-    with transaction.atomic(), _acting(merge.kept, by, now) as acts:
-        kept, gone = _both(merge.kept, merge.other, by)
+    with transaction.atomic(), _write_community_entries(merge.kept, by, now) as acts:
+        kept, gone = _lock_both_people(merge.kept, merge.other, by)
         row = Merge.objects.filter(pk=merge.pk).first()
         if row is None:
             raise Http404
-        if latest(kept) != row:
+        if find_undoable_merge(kept) != row:
             raise Refusal(_("后来又并进来一份登记。请先把后来的分开，再分开这一份。"))
-        work = Merging(kept, gone, by, now, since=row.made_at)
-        for part in merging.parts():
+        work = MergeContext(kept, gone, by, now, since=row.made_at)
+        for part in merging.list_merge_rules():
             if part.apart is not None:
                 part.apart(work)
-        merging.put_back(row.steps)
+        merging.undo_stored_steps(row.steps)
         row.delete()
         for person in (kept, gone):
             person.refresh_from_db()
-            search.name(person)
-        _part_departures(work, row.made_at)
-        for part in merging.parts():
+            search.index_person(person)
+        _reassign_departures(work, row.made_at)
+        for part in merging.list_merge_rules():
             if part.parted is not None:
                 part.parted(work)
-        publish(PeopleMoved((str(kept.uuid), str(gone.uuid)), now))
+        publish_event(PeopleMoved((str(kept.uuid), str(gone.uuid)), now))
         acts.add_entry("people.parted", kept=str(kept.uuid), other=str(gone.uuid))
     for sentence in dict.fromkeys(work.said):
         if report is not None:
@@ -158,24 +158,24 @@ def take_apart(*, merge: Merge, by: Viewer, now: datetime, report: Callable[[str
     return gone
 
 
-def leave_second_home(*, merge: Merge, by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def remove_second_home(*, merge: Merge, by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Remove the second address that a merge gave a person."""
     hers = merge.other.merged_into or merge.kept  # the record that was kept may have been merged since
-    need_at(by, "people.edit", hers.place_path)
+    require_permission_at(by, "people.edit", hers.place_path)
     Merge.objects.filter(pk=merge.pk).update(two_homes=False)
 
 
-def latest(person: Person) -> Merge | None:
+def find_undoable_merge(person: Person) -> Merge | None:
     """Return the last merge into this record, or None if there is none or the record is itself merged."""
     if person.merged_into_id:
         return None
     return Merge.objects.filter(kept=person).order_by("-pk").first()
 
 
-def say_different(*, one: Person, other: Person, by: Viewer, now: datetime) -> None:
+def record_not_duplicates(*, one: Person, other: Person, by: Viewer, now: datetime) -> None:
     """Record that two similar records are different people."""
-    need(one.pk != other.pk, _("这就是同一份登记。"))
+    require(one.pk != other.pk, _("这就是同一份登记。"))
     with transaction.atomic():
-        _both(one, other, by)
+        _lock_both_people(one, other, by)
         first, last = sorted([one.pk, other.pk])
         Different.objects.get_or_create(one_id=first, other_id=last, defaults={"said_at": now, "said_by": by.ref})

@@ -11,16 +11,16 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.people import departures, search
-from mulin.core.people.actions.moving import stay as take_back_leaving
-from mulin.core.people.actions.registering import home_of
+from mulin.core.people.actions.moving import undo_departure as take_back_leaving
+from mulin.core.people.actions.registering import get_or_create_household
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Place
-from mulin.core.places.permission import need_at
-from mulin.core.records.used import used
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records.used import find_referenced_rows
 from mulin.core.refusals import Refusal
 
 
-def remove_people(
+def delete_unused_people(
     *,
     people: Sequence[Person],
     by: Viewer,
@@ -33,10 +33,10 @@ def remove_people(
     whose references do not count.
     """
     for path in {person.place_path for person in people}:
-        need_at(by, "people.edit", path)
+        require_permission_at(by, "people.edit", path)
     with transaction.atomic():
         list(Person.objects.select_for_update().filter(pk__in=[person.pk for person in people]))
-        stay = used(people, but=(*but, "people.Departure"))
+        stay = find_referenced_rows(people, but=(*but, "people.Departure"))
         gone = [person for person in people if person.pk not in stay]
         Person.objects.filter(pk__in=[person.pk for person in gone]).delete()
         homes = {person.household_id for person in gone if person.household_id}
@@ -44,9 +44,9 @@ def remove_people(
     return stay
 
 
-def restore_person(*, person: Person, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:
+def restore_person_fields(*, person: Person, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:
     """Restore a person's fields to earlier values; undoing a departure also restores what it ended."""
-    need_at(by, "people.edit", person.place_path)
+    require_permission_at(by, "people.edit", person.place_path)
     with transaction.atomic():
         if person.left_on and values.get("left_on", person.left_on) is None:
             take_back_leaving(person=person, by=by, now=now)
@@ -57,10 +57,10 @@ def restore_person(*, person: Person, values: Mapping[str, Any], by: Viewer, now
         place = Place.objects.filter(pk=person.place_id).first()
         if place is None:
             raise Refusal(_("原来住的地方已经没有了。"))
-        need_at(by, "people.edit", person.place_path)
+        require_permission_at(by, "people.edit", person.place_path)
         if person.household_id and not Household.objects.filter(pk=person.household_id).exists():
-            person.household = home_of(place)
+            person.household = get_or_create_household(place)
         person.save(update_fields=list(values))
         if leaves_again:
-            departures.end_links(person, by=by, now=now)
-        search.name(person)
+            departures.run_departure_handlers(person, by=by, now=now)
+        search.index_person(person)

@@ -5,58 +5,58 @@ from mulin.core.people.facts.catalogue import (
     NO,
     UNKNOWN,
     YES,
-    Choice,
+    ConditionMatch,
     Criterion,
     Fact,
-    Match,
-    Reading,
-    Type,
+    FactChoice,
+    FactContext,
+    FactType,
     Value,
     build_heading_key,
-    find_fact,
+    find_fact_by_heading,
     get_facts,
     list_facts,
     register,
-    register_source,
+    register_fact_source,
 )
-from mulin.core.people.facts.criteria import build_choice_criterion, build_listed_criterion, build_span_criterion
+from mulin.core.people.facts.criteria import build_choice_criterion, build_flag_criterion, build_range_criterion
 from mulin.core.people.facts.households import HouseholdRow, group_households
-from mulin.core.people.facts.selection import Condition, Count, Result, Selection
-from mulin.core.people.facts.values import load_household_values, load_values
+from mulin.core.people.facts.selection import Condition, Selection, SelectionCount, SelectionResult
+from mulin.core.people.facts.values import load_fact_values, load_household_values
 
 __all__ = [
     "NO",
     "UNKNOWN",
     "YES",
-    "Choice",
     "Condition",
-    "Count",
+    "ConditionMatch",
     "Criterion",
     "Fact",
+    "FactChoice",
+    "FactContext",
+    "FactType",
     "HouseholdRow",
-    "Match",
-    "Reading",
-    "Result",
     "Selection",
-    "Type",
+    "SelectionCount",
+    "SelectionResult",
     "Value",
     "build_choice_criterion",
+    "build_flag_criterion",
     "build_heading_key",
-    "build_listed_criterion",
-    "build_span_criterion",
-    "find_fact",
+    "build_range_criterion",
+    "find_fact_by_heading",
     "get_facts",
     "group_households",
     "list_facts",
+    "load_fact_values",
     "load_household_values",
-    "load_values",
     "register",
-    "register_own",
-    "register_source",
+    "register_builtin_facts",
+    "register_fact_source",
 ]
 
 
-def register_own() -> None:
+def register_builtin_facts() -> None:
     """Register the facts that come from the residents' own records."""
     register(*personal.FACTS, *ages.FACTS, *homes.FACTS, *households.FACTS, *marks.FACTS)
-    register_source(marks.PREFIX, marks.list_mark_facts)
+    register_fact_source(marks.PREFIX, marks.list_mark_facts)

@@ -10,9 +10,19 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import typed
-from mulin.core.people.ages import compute_age, has_reached, surely_reached, surely_under
-from mulin.core.people.facts.catalogue import EVERYBODY, NOBODY, UNKNOWN, Criterion, Fact, Match, Reading, Type, Value
-from mulin.core.people.facts.criteria import build_span_criterion, read_day_span, read_span
+from mulin.core.people.ages import build_min_age_filter, build_under_age_filter, compute_age, has_reached_age
+from mulin.core.people.facts.catalogue import (
+    EVERYBODY,
+    NOBODY,
+    UNKNOWN,
+    ConditionMatch,
+    Criterion,
+    Fact,
+    FactContext,
+    FactType,
+    Value,
+)
+from mulin.core.people.facts.criteria import build_range_criterion, parse_date_range, parse_number_range
 from mulin.core.people.models import Person
 
 OLDEST = 200
@@ -21,28 +31,30 @@ _TURNING = re.compile(r"(any|[1-9][0-9]?|1[0-9]{2})-(month|next|year)")
 _NO_YEAR, _NO_DAY = Q(birth_date=None, birth_year=None), Q(birth_date=None)
 
 
-def _count_age(person: Person, day: date) -> int | None:
+def _compute_certain_age(person: Person, day: date) -> int | None:
     age = compute_age(person, day)
-    return age if age is not None and age >= 0 and has_reached(person, age, day) else None
+    return age if age is not None and age >= 0 and has_reached_age(person, age, day) else None
 
 
-def _match_age(value: str, reading: Reading) -> Match:
+def _build_age_match(value: str, reading: FactContext) -> ConditionMatch:
     if value == UNKNOWN:
-        return Match(_NO_YEAR)
-    day, (low, high) = reading.day, BANDS.get(value) or read_span(value) or (None, None)
+        return ConditionMatch(_NO_YEAR)
+    day, (low, high) = reading.day, BANDS.get(value) or parse_number_range(value) or (None, None)
     if high is not None and high < (low or 0):
-        return Match(NOBODY)
+        return ConditionMatch(NOBODY)
     low, above = min(low or 0, OLDEST), OLDEST if high is None else min(high + 1, OLDEST)
-    inside = (surely_reached(low, day) if low else Q()) & surely_under(above, day)
+    inside = (build_min_age_filter(low, day) if low else Q()) & build_under_age_filter(above, day)
     if value in BANDS and reading.named_day is None:  # the list's bands go by the age it shows: that reached this year
-        return Match(inside | Q(birth_date=None, birth_year__range=(day.year - above + 1, day.year - low)), _NO_YEAR)
-    return Match(inside, _NO_YEAR | Q(birth_date=None, birth_year__range=(day.year - above, day.year - low)))
+        return ConditionMatch(
+            inside | Q(birth_date=None, birth_year__range=(day.year - above + 1, day.year - low)), _NO_YEAR
+        )
+    return ConditionMatch(inside, _NO_YEAR | Q(birth_date=None, birth_year__range=(day.year - above, day.year - low)))
 
 
-def _join_ages(values: list[str], reading: Reading) -> list[str]:
+def _merge_age_ranges(values: list[str], reading: FactContext) -> list[str]:
     """Merge adjacent age ranges: a person aged 79 or 80 is certain only in 70..79 and 80.. taken together."""
     kept = [one for one in values if one == UNKNOWN or (one in BANDS and reading.named_day is None)]
-    spans = [span for one in values if one not in kept and (span := BANDS.get(one) or read_span(one))]
+    spans = [span for one in values if one not in kept and (span := BANDS.get(one) or parse_number_range(one))]
     joined: list[list[int]] = []
     for low, high in sorted((low or 0, OLDEST if high is None else high) for low, high in spans):
         if joined and low <= joined[-1][1] + 1:
@@ -52,8 +64,8 @@ def _join_ages(values: list[str], reading: Reading) -> list[str]:
     return [*kept, *(f"{low}..{high}" for low, high in joined)]
 
 
-def _describe_age(value: str, _reading: Reading) -> str:
-    if not (span := BANDS.get(value) or read_span(value)):
+def _describe_age_range(value: str, _reading: FactContext) -> str:
+    if not (span := BANDS.get(value) or parse_number_range(value)):
         return _("不详") if value == UNKNOWN else ""
     low, high = span
     if high is None:
@@ -63,18 +75,18 @@ def _describe_age(value: str, _reading: Reading) -> str:
     return _("%(low)s 至 %(high)s 岁") % {"low": low, "high": high} if low else _("%(n)s 岁以下") % {"n": high + 1}
 
 
-def _match_turning(value: str, reading: Reading) -> Match:
+def _build_birthday_match(value: str, reading: FactContext) -> ConditionMatch:
     age, _dash, period = value.partition("-")
     year, month = reading.day.year, reading.day.month
     if period == "next":
         year, month = year + month // 12, month % 12 + 1
     born = EVERYBODY if age == "any" else Q(birth_year=year - int(age))
     if period == "year":
-        return Match(born, _NO_YEAR)
-    return Match(born & Q(birth_date__month=month), _NO_YEAR | (_NO_DAY & born))
+        return ConditionMatch(born, _NO_YEAR)
+    return ConditionMatch(born & Q(birth_date__month=month), _NO_YEAR | (_NO_DAY & born))
 
 
-def _describe_turning(value: str, _reading: Reading) -> str:
+def _describe_birthday_filter(value: str, _reading: FactContext) -> str:
     if not (found := _TURNING.fullmatch(value)):
         return ""
     if found[1] == "any":
@@ -83,7 +95,7 @@ def _describe_turning(value: str, _reading: Reading) -> str:
     return words[found[2]] % {"n": found[1]}
 
 
-def _load_birthdays(reading: Reading) -> dict[int, Value]:
+def _load_birthdays(reading: FactContext) -> dict[int, Value]:
     return {one.pk: f"{one.birth_date.month}月{one.birth_date.day}日" for one in reading.people if one.birth_date}
 
 
@@ -91,38 +103,38 @@ FACTS = (
     Fact(
         "birth_date",
         gettext_lazy("出生日期"),
-        Type.DAY,
+        FactType.DAY,
         ("出生日期", "出生年月", "出生年月日", "出生时间", "出生", "生日"),
         lambda reading: {one.pk: one.birth_date for one in reading.people},
-        build_span_criterion("birth_date", read_day_span),
+        build_range_criterion("birth_date", parse_date_range),
     ),
     Fact(
         "birth_year",
         gettext_lazy("出生年份"),
-        Type.NUMBER,
+        FactType.NUMBER,
         ("出生年份", "出生年", "生年"),
         lambda reading: {one.pk: one.birth_year for one in reading.people},
-        build_span_criterion("birth_year"),
-        read=typed.year,
+        build_range_criterion("birth_year"),
+        read=typed.parse_birth_year,
     ),
     Fact(
         "age",
         gettext_lazy("年龄"),
-        Type.NUMBER,
+        FactType.NUMBER,
         ("年龄", "周岁", "实足年龄", "实际年龄", "岁数", "现年"),
-        lambda reading: {one.pk: _count_age(one, reading.day) for one in reading.people},
-        Criterion(_match_age, _describe_age, (*BANDS, "90..", UNKNOWN), _join_ages),
-        read=lambda text: typed.whole(text.removesuffix("岁").removesuffix("周")),
+        lambda reading: {one.pk: _compute_certain_age(one, reading.day) for one in reading.people},
+        Criterion(_build_age_match, _describe_age_range, (*BANDS, "90..", UNKNOWN), _merge_age_ranges),
+        read=lambda text: typed.parse_int(text.removesuffix("岁").removesuffix("周")),
     ),
     Fact(
         "birthday",
         gettext_lazy("生日"),
-        Type.TEXT,
+        FactType.TEXT,
         ("出生月日",),
         _load_birthdays,
         Criterion(
-            _match_turning,
-            _describe_turning,
+            _build_birthday_match,
+            _describe_birthday_filter,
             (
                 *(f"{age}-{period}" for age in (80, 90, 100, 60) for period in ("month", "next", "year")),
                 *("any-month", "any-next"),

@@ -17,9 +17,9 @@ from django.utils.translation import gettext as _
 from mulin.core import typed
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.places.normal import name_key, tidy
-from mulin.core.places.queries import community_path
-from mulin.core.records.days import local_day
+from mulin.core.places.normal import build_name_key, collapse_whitespace
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.core.registry import Registry
 from mulin.core.workbench.action_pages import Text
@@ -37,8 +37,8 @@ _CODE = re.compile(r"^\d+[-—_:、]?(?=\D)")  # 01-户主
 _HINT = re.compile(r"\([^()]*\)|[*★※:]")
 
 
-class Type(StrEnum):
-    """The type of a fact's value: a `str`, an `int`, a `date`, a `bool`, or the code of a `Choice`."""
+class FactType(StrEnum):
+    """The type of a fact's value: a `str`, an `int`, a `date`, a `bool`, or the code of a `FactChoice`."""
 
     TEXT = "text"
     NUMBER = "number"
@@ -48,7 +48,7 @@ class Type(StrEnum):
 
 
 @dataclass(frozen=True)
-class Choice:
+class FactChoice:
     """One possible value of a fact; `spellings` are the Chinese words forms use for it, commonest first."""
 
     code: str
@@ -57,7 +57,7 @@ class Choice:
 
 
 @dataclass(frozen=True)
-class Match:
+class ConditionMatch:
     """A condition as two `Q` objects: the people who meet it, and those for whom the data is missing."""
 
     yes: Q
@@ -65,7 +65,7 @@ class Match:
 
 
 @dataclass
-class Reading:
+class FactContext:
     """The context of a query on resident facts: the viewer, the day, and the people whose values are loaded."""
 
     viewer: Viewer
@@ -77,12 +77,12 @@ class Reading:
     @property
     def day(self) -> date:
         """The day on which ages and marks are evaluated."""
-        return self.named_day or local_day(self.now)
+        return self.named_day or to_local_date(self.now)
 
     @cached_property
     def communities(self) -> Q:
         """A `Q` for everybody who lives in the same community as one of `people`."""
-        paths = sorted({community_path(person.place_path) for person in self.people})
+        paths = sorted({get_community_path(person.place_path) for person in self.people})
         return reduce(or_, (Q(place_path__below=path) for path in paths), NOBODY)
 
     def build_people_filter(self, column: str = "person") -> Q:
@@ -91,7 +91,7 @@ class Reading:
             return Q((f"{column}__in", [person.pk for person in self.people]))
         return Q((f"{column}__in", Person.objects.filter(self.communities).values("pk")))
 
-    def load_once(self, load: Callable[[Reading], Shared]) -> Shared:
+    def load_once(self, load: Callable[[FactContext], Shared]) -> Shared:
         """Run a loader once and cache its result for all facts that need it."""
         if load not in self._shared:
             self._shared[load] = load(self)
@@ -108,10 +108,10 @@ class Criterion:
     residents' list offers as checkboxes. `join` merges adjacent values.
     """
 
-    match: Callable[[str, Reading], Match]
-    describe: Callable[[str, Reading], Text]
+    match: Callable[[str, FactContext], ConditionMatch]
+    describe: Callable[[str, FactContext], Text]
     offered: tuple[str, ...] = ()
-    join: Callable[[list[str], Reading], list[str]] = lambda values, _reading: values
+    join: Callable[[list[str], FactContext], list[str]] = lambda values, _reading: values
 
 
 @dataclass(frozen=True)
@@ -123,13 +123,13 @@ class Fact:
     headings
         What Chinese forms call it, the commonest first.
     load
-        Returns the values of `Reading.people` by primary key, in a fixed number of queries; absent is unknown.
+        Returns the values of `FactContext.people` by primary key, in a fixed number of queries; absent is unknown.
     read
         Reads a cell, where the plain reader of its `type` is not enough.
     verb
         Needed where she lives, beyond seeing her. Without it her value is unknown.
     logged_as
-        The field under which a look at it is written to the access log; a key of `core.access.naming.fields`.
+        The field under which a look at it is written to the access log; a key of `core.access.naming.get_access_log_field_labels`.
     of_household
         All members of a household have the same value.
     place_path
@@ -138,11 +138,11 @@ class Fact:
 
     key: str
     label: Text
-    type: Type
+    type: FactType
     headings: tuple[str, ...]
-    load: Callable[[Reading], Mapping[int, Value]]
+    load: Callable[[FactContext], Mapping[int, Value]]
     criterion: Criterion | None = None
-    choices: tuple[Choice, ...] = ()
+    choices: tuple[FactChoice, ...] = ()
     read: Callable[[str], Value] | None = None
     verb: str = ""
     logged_as: str = ""
@@ -156,20 +156,20 @@ class Fact:
 
     def parse(self, text: str) -> Value:
         """Parse a spreadsheet cell; return None if empty or "not known", and raise `Refusal` if unreadable."""
-        written = tidy(text)
-        if typed.plain(written) in _SAID_UNKNOWN:
+        written = collapse_whitespace(text)
+        if typed.normalize_input(written) in _SAID_UNKNOWN:
             return None
-        readers: dict[Type, Callable[[str], Value]] = {
-            Type.TEXT: str,
-            Type.NUMBER: typed.whole,
-            Type.DAY: typed.day,
-            Type.YES_NO: self._parse_yes_no,
-            Type.CHOICE: self._parse_choice,
+        readers: dict[FactType, Callable[[str], Value]] = {
+            FactType.TEXT: str,
+            FactType.NUMBER: typed.parse_int,
+            FactType.DAY: typed.parse_typed_date,
+            FactType.YES_NO: self._parse_yes_no,
+            FactType.CHOICE: self._parse_choice,
         }
         return (self.read or readers[self.type])(written)
 
     def _parse_yes_no(self, text: str) -> bool:
-        word = _CODE.sub("", name_key(text))
+        word = _CODE.sub("", build_name_key(text))
         if word in _SAID_YES or word in map(build_heading_key, self.headings):
             return True
         if word in _SAID_NO:
@@ -177,9 +177,9 @@ class Fact:
         raise Refusal(_("看不懂“%(text)s”。%(fact)s请写“是”或“否”。") % {"text": text[:40], "fact": self.label})
 
     def _parse_choice(self, text: str) -> str:
-        word = _CODE.sub("", name_key(text))
+        word = _CODE.sub("", build_name_key(text))
         for choice in self.choices:
-            if word in map(name_key, (*choice.spellings, str(choice.label))):
+            if word in map(build_name_key, (*choice.spellings, str(choice.label))):
                 return choice.code
         words = _("、").join(str(choice.label) for choice in self.choices[:12])
         said = _("看不懂“%(text)s”。%(fact)s可以写：%(words)s。")
@@ -204,7 +204,7 @@ def register(*facts: Fact) -> None:
         _facts.add(fact.key, fact)
 
 
-def register_source(prefix: str, source: Callable[[], Iterable[Fact]]) -> None:
+def register_fact_source(prefix: str, source: Callable[[], Iterable[Fact]]) -> None:
     """Register a function that builds facts from database rows; their keys begin with the prefix and a dot."""
     _sources.add(prefix, source)
 
@@ -239,10 +239,10 @@ def build_heading_key(heading: str) -> str:
     >>> [build_heading_key(heading) for heading in ("姓  名", "*出生日期 (YYYYMMDD)", "现住址（社区填）")]
     ['姓名', '出生日期', '现住址']
     """
-    return _HINT.sub("", name_key(heading))
+    return _HINT.sub("", build_name_key(heading))
 
 
-def find_fact(heading: str, catalogue: Iterable[Fact]) -> Fact | None:
+def find_fact_by_heading(heading: str, catalogue: Iterable[Fact]) -> Fact | None:
     """Return the fact with exactly this column heading, or None; the caller decides whose value is meant."""
     key = build_heading_key(heading)
     return next((fact for fact in catalogue if key and key in map(build_heading_key, fact.headings)), None)

@@ -9,17 +9,17 @@ from datetime import date
 from django.db.models import Q
 from django.utils.translation import gettext as _
 
-from mulin.core.people.facts.catalogue import NO, UNKNOWN, YES, Choice, Criterion, Match, Reading
+from mulin.core.people.facts.catalogue import NO, UNKNOWN, YES, ConditionMatch, Criterion, FactChoice, FactContext
 from mulin.core.workbench.action_pages import Text
 
 _SPAN = re.compile(r"([0-9]{1,9})?\.\.([0-9]{1,9})?")
 _DAY = r"([0-9]{4}-[0-9]{2}-[0-9]{2})?"
 
 
-def read_span(value: str) -> tuple[int | None, int | None] | None:
+def parse_number_range(value: str) -> tuple[int | None, int | None] | None:
     """Parse a range such as "60..79", "80.." or "..17"; both ends are inclusive.
 
-    >>> read_span("60..79"), read_span("80.."), read_span(".."), read_span("八十")
+    >>> parse_number_range("60..79"), parse_number_range("80.."), parse_number_range(".."), parse_number_range("八十")
     ((60, 79), (80, None), None, None)
     """
     found = _SPAN.fullmatch(value)
@@ -28,7 +28,7 @@ def read_span(value: str) -> tuple[int | None, int | None] | None:
     return int(found[1]) if found[1] else None, int(found[2]) if found[2] else None
 
 
-def read_day_span(value: str) -> tuple[date | None, date | None] | None:
+def parse_date_range(value: str) -> tuple[date | None, date | None] | None:
     """Parse a date range such as "1946-01-01..1946-06-30"; return None if it is invalid."""
     found = re.fullmatch(rf"{_DAY}\.\.{_DAY}", value)
     if not found or not any(found.groups()):
@@ -40,7 +40,7 @@ def read_day_span(value: str) -> tuple[date | None, date | None] | None:
     return first, last
 
 
-def describe_span(span: tuple[object, object] | None) -> str:
+def describe_range(span: tuple[object, object] | None) -> str:
     """Return a range of numbers or dates as text; "" for None."""
     if span is None:
         return ""
@@ -50,41 +50,45 @@ def describe_span(span: tuple[object, object] | None) -> str:
     return str(low) if low == high else _("%(first)s 至 %(last)s") % {"first": low, "last": high}
 
 
-def match_span(column: str, low: object, high: object) -> Q:
+def build_range_filter(column: str, low: object, high: object) -> Q:
     """Return a `Q` for a column within a range whose ends may be open."""
     ends = {f"{column}__gte": low, f"{column}__lte": high}
     return Q(**{lookup: end for lookup, end in ends.items() if end is not None})
 
 
-def build_span_criterion(column: str, read: Callable[[str], tuple[object, object] | None] = read_span) -> Criterion:
+def build_range_criterion(
+    column: str, read: Callable[[str], tuple[object, object] | None] = parse_number_range
+) -> Criterion:
     """Build a range filter criterion for a number or date column, in which NULL means unknown."""
     missing = Q((f"{column}__isnull", True))
 
-    def match(value: str, _reading: Reading) -> Match:
+    def match(value: str, _reading: FactContext) -> ConditionMatch:
         span = read(value)
-        return Match(match_span(column, *span), missing) if span else Match(missing)
+        return ConditionMatch(build_range_filter(column, *span), missing) if span else ConditionMatch(missing)
 
-    return Criterion(match, lambda value, _reading: _("不详") if value == UNKNOWN else describe_span(read(value)))
+    return Criterion(match, lambda value, _reading: _("不详") if value == UNKNOWN else describe_range(read(value)))
 
 
-def build_choice_criterion(column: str, choices: Sequence[Choice]) -> Criterion:
+def build_choice_criterion(column: str, choices: Sequence[FactChoice]) -> Criterion:
     """Build a filter criterion for a column of choice codes, in which "" means unknown."""
     labels, missing = {choice.code: choice.label for choice in choices}, Q((column, ""))
     return Criterion(
-        lambda value, _reading: Match(missing) if value == UNKNOWN else Match(Q((column, value)), missing),
+        lambda value, _reading: (
+            ConditionMatch(missing) if value == UNKNOWN else ConditionMatch(Q((column, value)), missing)
+        ),
         lambda value, _reading: _("不详") if value == UNKNOWN else labels.get(value, ""),
         (*labels, UNKNOWN),
     )
 
 
-def build_listed_criterion(listed: Callable[[Reading], Match]) -> Criterion:
+def build_flag_criterion(listed: Callable[[FactContext], ConditionMatch]) -> Criterion:
     """Build a criterion for a fact of which only a yes is recorded (a membership); `NO` is "not recorded"."""
 
-    def match(value: str, reading: Reading) -> Match:
+    def match(value: str, reading: FactContext) -> ConditionMatch:
         found = listed(reading)
-        return found if value == YES else Match(~found.yes & ~found.unknown, found.unknown)
+        return found if value == YES else ConditionMatch(~found.yes & ~found.unknown, found.unknown)
 
-    def describe(value: str, _reading: Reading) -> Text:
+    def describe(value: str, _reading: FactContext) -> Text:
         return {YES: _("是"), NO: _("未登记")}.get(value, "")
 
     return Criterion(match, describe, (YES, NO))

@@ -8,17 +8,17 @@ from django.db.models import Exists, OuterRef, Q
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.people.facts.catalogue import MOST_KEYS, Criterion, Fact, Match, Reading, Type, Value
+from mulin.core.people.facts.catalogue import MOST_KEYS, ConditionMatch, Criterion, Fact, FactContext, FactType, Value
 from mulin.core.people.models import Person
 from mulin.core.places import grids
 from mulin.core.places.models import GridPlace, Kind, Place
-from mulin.core.places.queries import COMMUNITIES, prefixes
+from mulin.core.places.queries import COMMUNITIES, list_path_prefixes
 from mulin.core.places.table import COMPOUNDS
 
 
-def _load_places(reading: Reading) -> dict[int, dict[str, str]]:
+def _load_place_names(reading: FactContext) -> dict[int, dict[str, str]]:
     """Return, for each person, the names of the places that contain their home, by kind of place."""
-    above = {path: prefixes(path) for path in {person.place_path for person in reading.people}}
+    above = {path: list_path_prefixes(path) for path in {person.place_path for person in reading.people}}
     paths = {path for chain in above.values() for path in chain}
     rows = Place.objects.filter(path__in=paths) if len(paths) <= MOST_KEYS else Place.objects.all()
     known = {path: (kind, name) for path, kind, name in rows.values_list("path", "kind", "name")}
@@ -26,27 +26,27 @@ def _load_places(reading: Reading) -> dict[int, dict[str, str]]:
     return {person.pk: names[person.place_path] for person in reading.people}
 
 
-def _pick_name(names: dict[str, str], kinds: Collection[str]) -> str:
+def _pick_place_name(names: dict[str, str], kinds: Collection[str]) -> str:
     return next((names[kind] for kind in kinds if kind in names), "")
 
 
-def _load_names(*kinds: str) -> Callable[[Reading], dict[int, Value]]:
+def _build_place_name_loader(*kinds: str) -> Callable[[FactContext], dict[int, Value]]:
     return lambda reading: {
-        pk: _pick_name(names, kinds) or None for pk, names in reading.load_once(_load_places).items()
+        pk: _pick_place_name(names, kinds) or None for pk, names in reading.load_once(_load_place_names).items()
     }
 
 
-def _load_addresses(reading: Reading) -> dict[int, Value]:
+def _load_addresses(reading: FactContext) -> dict[int, Value]:
     """Return each person's address as compound plus door; a door's name already includes its building."""
     found: dict[int, Value] = {}
-    for pk, names in reading.load_once(_load_places).items():
-        compound, house = _pick_name(names, COMPOUNDS), _pick_name(names, (Kind.DOOR, Kind.BUILDING))
+    for pk, names in reading.load_once(_load_place_names).items():
+        compound, house = _pick_place_name(names, COMPOUNDS), _pick_place_name(names, (Kind.DOOR, Kind.BUILDING))
         found[pk] = (house if house.startswith(compound) else compound + house) or None
     return found
 
 
-def _load_doors(reading: Reading) -> dict[int, Value]:
-    homes = reading.load_once(_load_places).items()
+def _load_door_numbers(reading: FactContext) -> dict[int, Value]:
+    homes = reading.load_once(_load_place_names).items()
     return {
         pk: names[Kind.DOOR].removeprefix(names.get(Kind.BUILDING, "")) or names[Kind.DOOR]
         for pk, names in homes
@@ -54,12 +54,12 @@ def _load_doors(reading: Reading) -> dict[int, Value]:
     }
 
 
-def _load_grids(reading: Reading) -> dict[int, Value]:
+def _load_grid_names(reading: FactContext) -> dict[int, Value]:
     known = grids.GridMap()
     return {person.pk: grid.name for person in reading.people if (grid := known.find_grid(person.place_path))}
 
 
-def _list_places(reading: Reading) -> dict[str, tuple[str, str]]:
+def _load_visible_places(reading: FactContext) -> dict[str, tuple[str, str]]:
     rows = Place.objects.filter(reading.viewer.build_scope_filter("people.read", "path")).exclude(kind=Kind.DOOR)
     return {place.path: (place.kind, place.title) for place in rows.only("path", "kind", "name", "name_en")}
 
@@ -67,31 +67,31 @@ def _list_places(reading: Reading) -> dict[str, tuple[str, str]]:
 def _build_place_criterion(*kinds: str) -> Criterion:
     """Build a filter by place; a person registered only at an enclosing place counts as unknown."""
 
-    def describe(path: str, reading: Reading) -> str:
-        kind, title = reading.load_once(_list_places).get(path, ("", ""))
+    def describe(path: str, reading: FactContext) -> str:
+        kind, title = reading.load_once(_load_visible_places).get(path, ("", ""))
         return title if kind in kinds else ""
 
-    def match(path: str, _reading: Reading) -> Match:
-        return Match(Q(place_path__below=path), Q(place_path__in=prefixes(path)[1:-1]))
+    def match(path: str, _reading: FactContext) -> ConditionMatch:
+        return ConditionMatch(Q(place_path__below=path), Q(place_path__in=list_path_prefixes(path)[1:-1]))
 
     return Criterion(match, describe)
 
 
-def label_grids(reading: Reading) -> dict[str, str]:
+def load_grid_labels(reading: FactContext) -> dict[str, str]:
     """Return the names of the viewer's grids by their uuids."""
-    return dict(grids.label_grids(grids.list_grids(reading.viewer)))
+    return dict(grids.build_grid_choices(grids.list_grids(reading.viewer)))
 
 
-def _describe_grid(value: str, reading: Reading) -> str:
-    return _("未划入网格") if value == grids.NO_GRID else reading.load_once(label_grids).get(value, "")
+def _describe_grid(value: str, reading: FactContext) -> str:
+    return _("未划入网格") if value == grids.NO_GRID else reading.load_once(load_grid_labels).get(value, "")
 
 
-def _match_grid(value: str, _reading: Reading) -> Match:
+def _build_grid_match(value: str, _reading: FactContext) -> ConditionMatch:
     if value == grids.NO_GRID:
-        return Match(grids.match_grid(value))
+        return ConditionMatch(grids.build_grid_condition(value))
     inside = GridPlace.objects.filter(grid__uuid=value, place__path__startswith=OuterRef("place_path"))
     vague = Person.objects.exclude(place__kind=Kind.DOOR).filter(Exists(inside))
-    return Match(grids.match_grid(value), Q(pk__in=vague.values("pk")))
+    return ConditionMatch(grids.build_grid_condition(value), Q(pk__in=vague.values("pk")))
 
 
 _ADDRESS = (
@@ -104,50 +104,57 @@ _COMMUNITY = (
     "所在村居", "所属村居", "社区或村", "社区/村", "村/社区", "村社区", "村居名称",
 )  # fmt: skip
 FACTS = (
-    Fact("address", gettext_lazy("现住址"), Type.TEXT, _ADDRESS, _load_addresses, of_household=True),
+    Fact("address", gettext_lazy("现住址"), FactType.TEXT, _ADDRESS, _load_addresses, of_household=True),
     Fact(
         "street",
         gettext_lazy("街道"),
-        Type.TEXT,
+        FactType.TEXT,
         ("街道", "所属街道", "所在街道", "乡镇", "镇街", "街道名称", "乡镇街道", "乡镇/街道"),
-        _load_names(Kind.STREET),
+        _build_place_name_loader(Kind.STREET),
         of_household=True,
     ),
     Fact(
         "community",
         gettext_lazy("社区"),
-        Type.TEXT,
+        FactType.TEXT,
         _COMMUNITY,
-        _load_names(*COMMUNITIES),
+        _build_place_name_loader(*COMMUNITIES),
         _build_place_criterion(*COMMUNITIES),
         of_household=True,
     ),
     Fact(
         "grid",
         gettext_lazy("网格"),
-        Type.TEXT,
+        FactType.TEXT,
         ("网格", "所属网格", "所在网格", "网格名称", "网格号", "责任网格"),
-        _load_grids,
-        Criterion(_match_grid, _describe_grid),
+        _load_grid_names,
+        Criterion(_build_grid_match, _describe_grid),
         of_household=True,
     ),
     Fact(
         "compound",
         gettext_lazy("小区或自然村"),
-        Type.TEXT,
+        FactType.TEXT,
         ("小区", "小区名称", "所在小区", "所属小区", "居住小区", "自然村"),
-        _load_names(*COMPOUNDS),
+        _build_place_name_loader(*COMPOUNDS),
         _build_place_criterion(*COMPOUNDS),
         of_household=True,
     ),
     Fact(
         "building",
         gettext_lazy("楼栋"),
-        Type.TEXT,
+        FactType.TEXT,
         ("楼栋", "楼栋号", "楼幢", "楼号", "幢号", "栋号", "组别", "村民小组", "村民组"),
-        _load_names(Kind.BUILDING),
+        _build_place_name_loader(Kind.BUILDING),
         _build_place_criterion(Kind.BUILDING),
         of_household=True,
     ),
-    Fact("door", gettext_lazy("房号"), Type.TEXT, ("房号", "室号", "房间号", "门牌号"), _load_doors, of_household=True),
+    Fact(
+        "door",
+        gettext_lazy("房号"),
+        FactType.TEXT,
+        ("房号", "室号", "房间号", "门牌号"),
+        _load_door_numbers,
+        of_household=True,
+    ),
 )

@@ -14,11 +14,11 @@ from django.utils.translation import gettext_lazy
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.choices import Relation
-from mulin.core.people.facts.catalogue import MOST_KEYS, Fact, Reading, Type, Value
+from mulin.core.people.facts.catalogue import MOST_KEYS, Fact, FactContext, FactType, Value
 from mulin.core.people.models import Person
-from mulin.core.people.queries import living
+from mulin.core.people.queries import list_current_residents
 from mulin.core.places.models import Kind
-from mulin.core.places.normal import as_walked
+from mulin.core.places.normal import build_natural_sort_key
 
 HouseholdKey = tuple[str, int]
 _RANKS = {relation: rank for rank, relation in enumerate(Relation.values)}
@@ -55,15 +55,17 @@ def build_household_key(household: int | None, place: int, kind: str) -> Househo
     return ("door", place) if kind == Kind.DOOR else None
 
 
-def _rank_member(person: Person) -> tuple[int, date, int]:
+def _get_member_sort_key(person: Person) -> tuple[int, date, int]:
     born = person.birth_date or date(person.birth_year or date.max.year, 1, 1)
     return _RANKS.get(person.relation, len(_RANKS)), born, person.pk
 
 
-def _group_households(reading: Reading) -> list[HouseholdRow]:
+def _group_households(reading: FactContext) -> list[HouseholdRow]:
     people = reading.people
     near = Q(place__in={one.place_id for one in people}) if len(people) <= MOST_KEYS else reading.communities
-    rows = gate.visible(living(reading.named_day).filter(near, place__kind=Kind.DOOR), reading.viewer, "list")
+    rows = gate.filter_visible(
+        list_current_residents(reading.named_day).filter(near, place__kind=Kind.DOOR), reading.viewer, "list"
+    )
     members, doors = defaultdict[HouseholdKey | None, list[Person]](list), set()
     for one in rows.exclude(birth_date__gt=reading.day):
         members[build_household_key(one.household_id, one.place_id, Kind.DOOR)].append(one)
@@ -76,25 +78,25 @@ def _group_households(reading: Reading) -> list[HouseholdRow]:
         else:
             alone.append(HouseholdRow([one], [one], has_door=False))
     found = [
-        HouseholdRow(sorted(members[key], key=_rank_member), sorted(some, key=_rank_member))
+        HouseholdRow(sorted(members[key], key=_get_member_sort_key), sorted(some, key=_get_member_sort_key))
         for key, some in chosen.items()
     ]
-    return sorted([*found, *alone], key=lambda row: (as_walked(row.head.place_path), row.head.pk))
+    return sorted([*found, *alone], key=lambda row: (build_natural_sort_key(row.head.place_path), row.head.pk))
 
 
 def group_households(
     people: Iterable[Person], *, viewer: Viewer, day: date | None = None, now: datetime | None = None
 ) -> list[HouseholdRow]:
     """Group people into households in door order; a person who has no door or has left is a separate row."""
-    return _group_households(Reading(viewer, now or timezone.now(), day, list(people)))
+    return _group_households(FactContext(viewer, now or timezone.now(), day, list(people)))
 
 
-def _load_heads(reading: Reading) -> dict[int, Value]:
+def _load_household_head_names(reading: FactContext) -> dict[int, Value]:
     rows = reading.load_once(_group_households)
     return {one.pk: row.head.name for row in rows if row.has_head for one in row.chosen}
 
 
-def _load_sizes(reading: Reading) -> dict[int, Value]:
+def _load_household_sizes(reading: FactContext) -> dict[int, Value]:
     rows = reading.load_once(_group_households)
     return {one.pk: len(row.members) for row in rows if row.has_door for one in row.chosen}
 
@@ -111,6 +113,15 @@ _SIZE = (
     "户人数",
 )
 FACTS = (
-    Fact("head_name", gettext_lazy("户主姓名"), Type.TEXT, ("户主姓名", "户主"), _load_heads, of_household=True),
-    Fact("household_size", gettext_lazy("家庭人口数"), Type.NUMBER, _SIZE, _load_sizes, of_household=True),
+    Fact(
+        "head_name",
+        gettext_lazy("户主姓名"),
+        FactType.TEXT,
+        ("户主姓名", "户主"),
+        _load_household_head_names,
+        of_household=True,
+    ),
+    Fact(
+        "household_size", gettext_lazy("家庭人口数"), FactType.NUMBER, _SIZE, _load_household_sizes, of_household=True
+    ),
 )

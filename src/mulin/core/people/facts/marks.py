@@ -12,8 +12,8 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
 from mulin.core.people import mark_kinds
-from mulin.core.people.facts.catalogue import Criterion, Fact, Match, Reading, Type, Value
-from mulin.core.people.facts.criteria import build_listed_criterion
+from mulin.core.people.facts.catalogue import ConditionMatch, Criterion, Fact, FactContext, FactType, Value
+from mulin.core.people.facts.criteria import build_flag_criterion
 from mulin.core.people.models import SENSITIVE, Mark, MarkKind
 
 PREFIX, LOGGED_AS = "mark", "marks"
@@ -38,86 +38,91 @@ DETAIL_HEADINGS = {
 }
 
 
-def _load_marks(reading: Reading) -> dict[str, dict[int, Mark]]:
+def _load_marks(reading: FactContext) -> dict[str, dict[int, Mark]]:
     """Return, by kind and person, the mark that is in force on the day, or else one that has ended."""
-    rows = gate.visible(Mark.objects.filter(reading.build_people_filter()), reading.viewer, "list")
+    rows = gate.filter_visible(Mark.objects.filter(reading.build_people_filter()), reading.viewer, "list")
     found = defaultdict[str, dict[int, Mark]](dict)
     begun = rows.exclude(starts_on__gt=reading.day).order_by("checked_on", "pk")
-    for mark in sorted(begun, key=partial(_holds, reading)):
+    for mark in sorted(begun, key=partial(_is_mark_in_force, reading)):
         found[mark.kind][mark.person_id] = mark
     return found
 
 
-def _holds(reading: Reading, mark: Mark) -> bool:
+def _is_mark_in_force(reading: FactContext, mark: Mark) -> bool:
     return mark.ends_on is None or mark.ends_on >= reading.day
 
 
-def _load_flags(code: str, reading: Reading) -> dict[int, Value]:
+def _load_mark_flags(code: str, reading: FactContext) -> dict[int, Value]:
     """Return by person whether a mark is in force; one never recorded is unknown, and only an ended one is no."""
-    return {pk: _holds(reading, mark) for pk, mark in reading.load_once(_load_marks)[code].items()}
+    return {pk: _is_mark_in_force(reading, mark) for pk, mark in reading.load_once(_load_marks)[code].items()}
 
 
-def _load_details(code: str, reading: Reading) -> dict[int, Value]:
+def _load_mark_details(code: str, reading: FactContext) -> dict[int, Value]:
     return {
-        pk: mark.value or None for pk, mark in reading.load_once(_load_marks)[code].items() if _holds(reading, mark)
+        pk: mark.value or None
+        for pk, mark in reading.load_once(_load_marks)[code].items()
+        if _is_mark_in_force(reading, mark)
     }
 
 
-def list_kinds(reading: Reading) -> dict[str, MarkKind]:
+def load_visible_mark_kinds(reading: FactContext) -> dict[str, MarkKind]:
     """Return the mark kinds that the viewer may see, by code."""
-    return {kind.code: kind for kind in mark_kinds.list_kinds(reading.viewer)}
+    return {kind.code: kind for kind in mark_kinds.list_visible_mark_kinds(reading.viewer)}
 
 
-def _load_names(reading: Reading) -> dict[int, Value]:
+def _load_mark_names(reading: FactContext) -> dict[int, Value]:
     names = defaultdict[int, list[str]](list)
-    for code, kind in reading.load_once(list_kinds).items():
-        for pk, holds in _load_flags(code, reading).items():
+    for code, kind in reading.load_once(load_visible_mark_kinds).items():
+        for pk, holds in _load_mark_flags(code, reading).items():
             names[pk] += [kind.name] * bool(holds)
     return {pk: "、".join(some) or None for pk, some in names.items()}
 
 
-def _match_mark(code: str, reading: Reading) -> Match:
-    rows = gate.visible(Mark.objects.holding(reading.day).filter(kind=code), reading.viewer, "list")
-    return Match(Q(pk__in=rows.values("person")))
+def _build_mark_match(code: str, reading: FactContext) -> ConditionMatch:
+    rows = gate.filter_visible(Mark.objects.holding(reading.day).filter(kind=code), reading.viewer, "list")
+    return ConditionMatch(Q(pk__in=rows.values("person")))
 
 
-def _match_own_mark(kind: MarkKind, reading: Reading) -> Match:
+def _build_scoped_mark_match(kind: MarkKind, reading: FactContext) -> ConditionMatch:
     """Match the people who have a mark; outside the community that defined its kind, the value is unknown."""
-    found = _match_mark(kind.code, reading)
-    return Match(found.yes, ~Q(place_path__startswith=kind.place_path)) if kind.place_path else found
+    found = _build_mark_match(kind.code, reading)
+    return ConditionMatch(found.yes, ~Q(place_path__startswith=kind.place_path)) if kind.place_path else found
 
 
-def _describe_mark(code: str, reading: Reading) -> str:
-    kind = reading.load_once(list_kinds).get(code)
+def _describe_mark(code: str, reading: FactContext) -> str:
+    kind = reading.load_once(load_visible_mark_kinds).get(code)
     return kind.title if kind else ""
 
 
-def _build_facts(kind: MarkKind) -> Iterator[Fact]:
+def _build_mark_facts(kind: MarkKind) -> Iterator[Fact]:
     key, names = f"{PREFIX}.{kind.code}", (kind.name, *HEADINGS.get(kind.code, ()))
     asked = tuple(f"{lead}{name}" for name in names for lead in ("是否", "是否为", "是否是"))
     build = partial(Fact, verb=SENSITIVE, logged_as=LOGGED_AS, place_path=kind.place_path)
-    criterion, details = build_listed_criterion(partial(_match_own_mark, kind)), partial(_load_details, kind.code)
+    criterion, details = (
+        build_flag_criterion(partial(_build_scoped_mark_match, kind)),
+        partial(_load_mark_details, kind.code),
+    )
     if kind.type == MarkKind.Type.TEXT:
-        yield build(key, kind.title, Type.TEXT, names, details, criterion)
+        yield build(key, kind.title, FactType.TEXT, names, details, criterion)
         return
-    yield build(key, kind.title, Type.YES_NO, (*names, *asked), partial(_load_flags, kind.code), criterion)
+    yield build(key, kind.title, FactType.YES_NO, (*names, *asked), partial(_load_mark_flags, kind.code), criterion)
     headings = DETAIL_HEADINGS.get(kind.code, (f"{kind.name}情况", f"{kind.name}类别"))
-    yield build(f"{key}.detail", _("%(mark)s：具体情况") % {"mark": kind.title}, Type.TEXT, headings, details)
+    yield build(f"{key}.detail", _("%(mark)s：具体情况") % {"mark": kind.title}, FactType.TEXT, headings, details)
 
 
 def list_mark_facts() -> list[Fact]:
     """Return the facts of every mark kind in use, with one query."""
-    return [fact for kind in mark_kinds.list_kinds_at([""]) for fact in _build_facts(kind)]
+    return [fact for kind in mark_kinds.list_mark_kinds_at([""]) for fact in _build_mark_facts(kind)]
 
 
 FACTS = (
     Fact(
         PREFIX,
         gettext_lazy("标签"),
-        Type.TEXT,
+        FactType.TEXT,
         ("人员类别", "人员类型", "对象类别", "困难类别", "困难类型", "人员标签", "特殊身份", "标签", "标记"),
-        _load_names,
-        Criterion(_match_mark, _describe_mark),
+        _load_mark_names,
+        Criterion(_build_mark_match, _describe_mark),
         verb=SENSITIVE,
         logged_as=LOGGED_AS,
     ),

@@ -13,14 +13,14 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core.people import encryption, phone, profile
 from mulin.core.people.choices import ETHNICITIES, OTHER_ETHNICITIES, HukouKind, Relation, Sex
-from mulin.core.people.facts.catalogue import Choice, Criterion, Fact, Match, Reading, Type, Value
-from mulin.core.people.facts.criteria import build_choice_criterion, build_listed_criterion
+from mulin.core.people.facts.catalogue import ConditionMatch, Criterion, Fact, FactChoice, FactContext, FactType, Value
+from mulin.core.people.facts.criteria import build_choice_criterion, build_flag_criterion
 from mulin.core.people.models import SENSITIVE, Consent, IdentityNumber, Person, Purpose
-from mulin.core.people.sensitive import in_batches
+from mulin.core.people.sensitive import split_into_batches
 from mulin.core.places.models import Kind
-from mulin.core.places.normal import joined_name
-from mulin.core.records.days import local_day, midnight
-from mulin.core.typed.identity_numbers import read_identity_number
+from mulin.core.places.normal import clean_typed_name
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.typed.identity_numbers import parse_identity_number
 from mulin.core.workbench.action_pages import Text
 
 NEVER = "never"
@@ -58,7 +58,7 @@ _HUKOUS = {
 }
 
 
-def _load_column(column: str) -> Callable[[Reading], dict[int, Value]]:
+def _build_column_loader(column: str) -> Callable[[FactContext], dict[int, Value]]:
     return lambda reading: {person.pk: getattr(person, column) or None for person in reading.people}
 
 
@@ -66,12 +66,12 @@ def _build_choice_fact(
     key: str, label: Text, headings: str, labels: type[TextChoices], spellings: Mapping[str, str]
 ) -> Fact:
     column = "hukou_kind" if key == "hukou" else key
-    choices = tuple(Choice(one.value, one.label, tuple(spellings[one.value].split())) for one in labels)
+    choices = tuple(FactChoice(one.value, one.label, tuple(spellings[one.value].split())) for one in labels)
     criterion = build_choice_criterion(column, choices)
-    return Fact(key, label, Type.CHOICE, tuple(headings.split()), _load_column(column), criterion, choices)
+    return Fact(key, label, FactType.CHOICE, tuple(headings.split()), _build_column_loader(column), criterion, choices)
 
 
-def _load_phones(reading: Reading) -> dict[int, Value]:
+def _load_phones(reading: FactContext) -> dict[int, Value]:
     """Return telephone numbers by person, leaving out those who withdrew their consent to be called."""
     consents = Consent.objects.filter(reading.build_people_filter(), purpose=Purpose.CONTACT, subject="")
     rows = list(consents.values_list("person", "withdrawn_at"))
@@ -79,61 +79,61 @@ def _load_phones(reading: Reading) -> dict[int, Value]:
     return {person.pk: person.phone for person in reading.people if person.phone and person.pk not in barred}
 
 
-def _load_numbers(reading: Reading) -> dict[int, Value]:
+def _load_identity_numbers(reading: FactContext) -> dict[int, Value]:
     rows = IdentityNumber.objects.filter(
         reading.build_people_filter(), reading.viewer.build_scope_filter(SENSITIVE, "person__place_path")
     )
     wanted = {person.pk for person in reading.people}
-    return {row.person_id: encryption.decrypt(row) for row in rows if row.person_id in wanted}
+    return {row.person_id: encryption.decrypt_identity_number(row) for row in rows if row.person_id in wanted}
 
 
-def _load_newcomers(reading: Reading) -> dict[int, Value]:
+def _load_migrant_flags(reading: FactContext) -> dict[int, Value]:
     return {one.pk: one.hukou_kind == HukouKind.NEWCOMER for one in reading.people if one.hukou_kind}
 
 
-def _load_last_visits(reading: Reading) -> dict[int, Value]:
+def _load_last_visits(reading: FactContext) -> dict[int, Value]:
     return {
-        pk: local_day(at)
-        for some in in_batches(reading.people)
+        pk: to_local_date(at)
+        for some in split_into_batches(reading.people)
         for pk, at in profile.find_last_visits(some, reading.viewer, reading.now).items()
     }
 
 
-def _match_last_visit(value: str, reading: Reading) -> Match:
+def _build_last_visit_match(value: str, reading: FactContext) -> ConditionMatch:
     """Match people by their last visit, counted back from today whatever day the selection names."""
-    found, seen = _VISITED.fullmatch(value), profile.match_seen_visits(reading.viewer)
-    since = midnight(local_day(reading.now) - timedelta(days=int(found[2]))) if found else None
-    visited = profile.match_visited(reading.viewer, since)
-    return Match(seen & (visited if found and found[1] == "within" else ~visited), ~seen)
+    found, seen = _VISITED.fullmatch(value), profile.build_visits_visible_filter(reading.viewer)
+    since = start_of_day(to_local_date(reading.now) - timedelta(days=int(found[2]))) if found else None
+    visited = profile.build_visited_since_filter(reading.viewer, since)
+    return ConditionMatch(seen & (visited if found and found[1] == "within" else ~visited), ~seen)
 
 
-def _describe_last_visit(value: str, _reading: Reading) -> str:
+def _describe_last_visit(value: str, _reading: FactContext) -> str:
     if not (found := _VISITED.fullmatch(value)):
         return _("无走访记录") if value == NEVER else ""
     return (_("%(n)s 天内走访过") if found[1] == "within" else _("%(n)s 天内没有走访")) % {"n": found[2]}
 
 
-def _match_state(value: str, reading: Reading) -> Match:
+def _build_residence_state_match(value: str, reading: FactContext) -> ConditionMatch:
     here = Q(left_on=None) | Q(left_on__gt=reading.named_day) if reading.named_day else Q(left_on=None)
-    return Match(here if value == HERE.code else ~here)
+    return ConditionMatch(here if value == HERE.code else ~here)
 
 
-def _load_states(reading: Reading) -> dict[int, Value]:
+def _load_residence_states(reading: FactContext) -> dict[int, Value]:
     return {one.pk: (LEFT if one.left_on and one.left_on <= reading.day else HERE).code for one in reading.people}
 
 
-def _load_gaps(reading: Reading) -> dict[int, Value]:
+def _load_missing_fields(reading: FactContext) -> dict[int, Value]:
     rows = Person.objects.filter(reading.build_people_filter("pk"))
-    flags = {f"lacks_{code}": ExpressionWrapper(gap, BooleanField()) for code, (_label, gap) in _GAPS.items()}
-    labels = [str(label) for label, _gap in _GAPS.values()]
+    flags = {f"lacks_{code}": ExpressionWrapper(gap, BooleanField()) for code, (_label, gap) in _MISSING_FIELDS.items()}
+    labels = [str(label) for label, _gap in _MISSING_FIELDS.values()]
     return {
         pk: _("、").join(compress(labels, lacks)) for pk, *lacks in rows.annotate(**flags).values_list("pk", *flags)
     }
 
 
-HERE = Choice("here", gettext_lazy("在住"), ("在住", "在本社区居住", "在册"))
-LEFT = Choice("left", gettext_lazy("迁出或去世"), ("迁出或去世",))
-_GAPS = {
+HERE = FactChoice("here", gettext_lazy("在住"), ("在住", "在本社区居住", "在册"))
+LEFT = FactChoice("left", gettext_lazy("迁出或去世"), ("迁出或去世",))
+_MISSING_FIELDS = {
     "phone": (gettext_lazy("没有电话"), Q(phone="")),
     "door": (gettext_lazy("没有门牌"), ~Q(place__kind=Kind.DOOR)),
     "year": (gettext_lazy("没有出生年份"), Q(birth_year=None)),
@@ -170,27 +170,29 @@ _HUKOU_ADDRESS = (
     "户籍详细地址",
     "户籍住址",
 )
-_ETHNICITIES = tuple(Choice(name, name, (name, name.removesuffix("族"))) for name in (*ETHNICITIES, *OTHER_ETHNICITIES))
+_ETHNICITIES = tuple(
+    FactChoice(name, name, (name, name.removesuffix("族"))) for name in (*ETHNICITIES, *OTHER_ETHNICITIES)
+)
 FACTS = (
-    Fact("name", gettext_lazy("姓名"), Type.TEXT, _NAME, _load_column("name"), read=joined_name),
+    Fact("name", gettext_lazy("姓名"), FactType.TEXT, _NAME, _build_column_loader("name"), read=clean_typed_name),
     _build_choice_fact("sex", gettext_lazy("性别"), "性别 男女", Sex, _SEXES),
     Fact(
         "id_number",
         gettext_lazy("身份证号"),
-        Type.TEXT,
+        FactType.TEXT,
         _NUMBER,
-        _load_numbers,
-        read=read_identity_number,
+        _load_identity_numbers,
+        read=parse_identity_number,
         verb=SENSITIVE,
         logged_as="identity",
     ),
     Fact(
         "phone",
         gettext_lazy("电话"),
-        Type.TEXT,
+        FactType.TEXT,
         _PHONE,
         _load_phones,
-        read=lambda text: phone.listed(text) or None,
+        read=lambda text: phone.parse_imported_phone(text) or None,
         verb="people.edit",
         logged_as="phone",
     ),
@@ -204,9 +206,9 @@ FACTS = (
     Fact(
         "ethnicity",
         gettext_lazy("民族"),
-        Type.CHOICE,
+        FactType.CHOICE,
         ("民族", "族别"),
-        _load_column("ethnicity"),
+        _build_column_loader("ethnicity"),
         build_choice_criterion("ethnicity", _ETHNICITIES),
         _ETHNICITIES,
         verb=SENSITIVE,
@@ -219,23 +221,25 @@ FACTS = (
         HukouKind,
         _HUKOUS,
     ),
-    Fact("hukou_address", gettext_lazy("户籍地址"), Type.TEXT, _HUKOU_ADDRESS, _load_column("hukou_address")),
+    Fact(
+        "hukou_address", gettext_lazy("户籍地址"), FactType.TEXT, _HUKOU_ADDRESS, _build_column_loader("hukou_address")
+    ),
     Fact(
         "newcomer",
         HukouKind.NEWCOMER.label,
-        Type.YES_NO,
+        FactType.YES_NO,
         ("流动人口", "外来人口", "是否流动人口", "是否外来人口", "是否为流动人口"),
-        _load_newcomers,
-        build_listed_criterion(lambda _reading: Match(Q(hukou_kind=HukouKind.NEWCOMER), Q(hukou_kind=""))),
+        _load_migrant_flags,
+        build_flag_criterion(lambda _reading: ConditionMatch(Q(hukou_kind=HukouKind.NEWCOMER), Q(hukou_kind=""))),
     ),
     Fact(
         "state",
         gettext_lazy("状态"),
-        Type.CHOICE,
+        FactType.CHOICE,
         ("居住状态",),
-        _load_states,
+        _load_residence_states,
         Criterion(
-            _match_state,
+            _build_residence_state_match,
             lambda value, _reading: {HERE.code: HERE.label, LEFT.code: LEFT.label}.get(value, ""),
             (HERE.code, LEFT.code),
         ),
@@ -244,19 +248,19 @@ FACTS = (
     Fact(
         "lacks",
         gettext_lazy("待补全"),
-        Type.TEXT,
+        FactType.TEXT,
         (),
-        _load_gaps,
+        _load_missing_fields,
         Criterion(
-            lambda value, _reading: Match(_GAPS[value][1]),
-            lambda value, _reading: _GAPS[value][0] if value in _GAPS else "",
-            tuple(_GAPS),
+            lambda value, _reading: ConditionMatch(_MISSING_FIELDS[value][1]),
+            lambda value, _reading: _MISSING_FIELDS[value][0] if value in _MISSING_FIELDS else "",
+            tuple(_MISSING_FIELDS),
         ),
     ),
     Fact(
         "last_visit",
         gettext_lazy("上次走访"),
-        Type.DAY,
+        FactType.DAY,
         (
             "上次走访",
             "上次走访时间",
@@ -267,6 +271,8 @@ FACTS = (
             "最近探访时间",
         ),
         _load_last_visits,
-        Criterion(_match_last_visit, _describe_last_visit, ("within-30", "within-90", "over-30", "over-90", NEVER)),
+        Criterion(
+            _build_last_visit_match, _describe_last_visit, ("within-30", "within-90", "over-30", "over-90", NEVER)
+        ),
     ),
 )

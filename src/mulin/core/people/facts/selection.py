@@ -15,11 +15,11 @@ from django.utils.translation import gettext_noop
 
 from mulin.core import gate, typed
 from mulin.core.gate import Viewer
-from mulin.core.people.access_log import log_look
-from mulin.core.people.facts.catalogue import EVERYBODY, Criterion, Fact, Match, Reading, get_facts
+from mulin.core.people.access_log import log_person_access
+from mulin.core.people.facts.catalogue import EVERYBODY, ConditionMatch, Criterion, Fact, FactContext, get_facts
 from mulin.core.people.facts.households import build_household_key
 from mulin.core.people.models import Person
-from mulin.core.people.queries import living
+from mulin.core.people.queries import list_current_residents
 from mulin.core.refusals import Refusal
 
 DAY, ALSO, UNCOUNTED = "on", "also", "uncounted"  # parameters beside the facts' keys
@@ -30,9 +30,9 @@ MOST_VALUES = 100  # SQLite limits the depth of a condition
 PURPOSE = gettext_noop("查名单或做统计")
 
 
-def read_day(text: str) -> date:
+def parse_selection_date(text: str) -> date:
     """Parse the date on which a selection is evaluated, refusing an implausible year."""
-    day = typed.day(text)
+    day = typed.parse_typed_date(text)
     if not FIRST_YEAR <= day.year <= LAST_YEAR:
         raise Refusal(_("看不懂日期“%(text)s”。请像 2026-11-03 这样写。") % {"text": text})
     return day
@@ -61,7 +61,7 @@ class Condition:
 
 
 @dataclass(frozen=True)
-class Count:
+class SelectionCount:
     """The number of people who meet a selection and of those who lack the data, with a URL for each list."""
 
     number: int
@@ -90,11 +90,13 @@ class Selection:
         # A key with a dot names a row, such as a mark. If that is gone, the list must not silently grow.
         conditions = [Condition(key, values) for key, values in given.items() if key in known or "." in key]
         conditions += map(Condition.from_text, given.get(ALSO, ()))
-        low, high = (typed.whole(given[end][-1]) if end in given else None for end in (AGE_FROM, AGE_TO))
+        low, high = (typed.parse_int(given[end][-1]) if end in given else None for end in (AGE_FROM, AGE_TO))
         if low is not None and high is not None and low > high:
             raise Refusal(_("年龄的下限比上限还大，请核对。"))
         conditions += [] if low is None and high is None else [Condition.between("age", low, high)]
-        return cls(tuple(conditions), read_day(given[DAY][-1]) if DAY in given else None, UNCOUNTED in given)
+        return cls(
+            tuple(conditions), parse_selection_date(given[DAY][-1]) if DAY in given else None, UNCOUNTED in given
+        )
 
     def to_query(self) -> QueryDict:
         """Return the query string that `from_query` parses; a second condition on one fact goes under `also`."""
@@ -124,19 +126,19 @@ class Selection:
         """The URL of the list of residents who lack the data to decide."""
         return replace(self, uncounted=True).url
 
-    def run(self, viewer: Viewer, now: datetime, *, among: QuerySet[Person] | None = None) -> Result:
+    def run(self, viewer: Viewer, now: datetime, *, among: QuerySet[Person] | None = None) -> SelectionResult:
         """Evaluate the selection for a viewer, over `among` or else the residents living here on the day.
 
         Raises a `Refusal` for a condition that is not understood or not permitted.
         """
         if sum(len(condition.values) for condition in self.conditions) > MOST_VALUES:
             raise Refusal(_("条件太多了，请少选几个。"))
-        reading, known = Reading(viewer, now, self.day), get_facts(one.key for one in self.conditions)
-        checked = [check_condition(one, known.get(one.key), reading) for one in self.conditions]
+        reading, known = FactContext(viewer, now, self.day), get_facts(one.key for one in self.conditions)
+        checked = [validate_condition(one, known.get(one.key), reading) for one in self.conditions]
         if among is None:
-            among = Person.objects.all() if STATE in known else living(self.day)
+            among = Person.objects.all() if STATE in known else list_current_residents(self.day)
             among = among.exclude(birth_date__gt=reading.day).exclude(birth_year__gt=reading.day.year)
-        return Result(self, reading, gate.visible(among, viewer, "search"), checked)
+        return SelectionResult(self, reading, gate.filter_visible(among, viewer, "search"), checked)
 
 
 @dataclass(frozen=True)
@@ -152,15 +154,15 @@ class CheckedCondition:
         """The labels of the condition's values, joined as text."""
         return _("、").join(self.values.values())
 
-    def match(self, reading: Reading) -> Match:
+    def match(self, reading: FactContext) -> ConditionMatch:
         """Return the condition as `Q` objects; where the viewer lacks the fact's permission, all are unknown."""
         parts = [self.criterion.match(value, reading) for value in self.criterion.join(list(self.values), reading)]
         yes, unknown = reduce(or_, (part.yes for part in parts)), reduce(or_, (part.unknown for part in parts))
         permitted = reading.viewer.build_scope_filter(self.fact.verb) if self.fact.verb else Q()
-        return Match(yes & permitted, unknown | ~permitted) if permitted else Match(yes, unknown)
+        return ConditionMatch(yes & permitted, unknown | ~permitted) if permitted else ConditionMatch(yes, unknown)
 
 
-def check_condition(condition: Condition, fact: Fact | None, reading: Reading) -> CheckedCondition:
+def validate_condition(condition: Condition, fact: Fact | None, reading: FactContext) -> CheckedCondition:
     """Validate a filter condition, refusing one that is unknown or not permitted to the viewer."""
     if fact is None or fact.criterion is None:
         raise Refusal(_("有一个条件已经不能用了，请清除后重新选择。"))
@@ -173,16 +175,16 @@ def check_condition(condition: Condition, fact: Fact | None, reading: Reading) -
 
 
 @dataclass(frozen=True)
-class Result:
+class SelectionResult:
     """A selection evaluated for one viewer; reading the people of a sensitive condition logs each access."""
 
     selection: Selection
-    reading: Reading
+    reading: FactContext
     among: QuerySet[Person]
     conditions: list[CheckedCondition]
 
     @cached_property
-    def _matches(self) -> list[Match]:
+    def _matches(self) -> list[ConditionMatch]:
         return [condition.match(self.reading) for condition in self.conditions]
 
     @cached_property
@@ -194,7 +196,7 @@ class Result:
         for field, verb in {one.fact.logged_as: one.fact.verb for one in self.conditions if one.fact.sensitive}.items():
             # Being in a list filtered by a sensitive fact discloses that fact, so it counts as an access.
             subjects = (rows.filter(viewer.build_scope_filter(verb)) if verb else rows).values_list("uuid", flat=True)
-            log_look(subjects, field=field, purpose=PURPOSE, viewer=viewer, now=self.reading.now)
+            log_person_access(subjects, field=field, purpose=PURPOSE, viewer=viewer, now=self.reading.now)
         return rows
 
     @cached_property
@@ -215,13 +217,13 @@ class Result:
         doubtful = reduce(or_, (match.unknown for match in self._matches))
         return self.among.filter(doubtful, possible).exclude(pk__in=self._met.values("pk"))
 
-    def count(self, *, households: bool = False) -> Count:
+    def count(self, *, households: bool = False) -> SelectionCount:
         """Count the selected people, or their households; a person without a door is in no household."""
         number, uncounted = self.people.count(), self.uncounted.count()
         if households:
             keys = [build_household_key(*row) for row in self.people.values_list("household", "place", "place__kind")]
             number, uncounted = len(set(keys) - {None}), uncounted + keys.count(None)
-        return Count(number, uncounted, self.selection.url, self.selection.uncounted_url)
+        return SelectionCount(number, uncounted, self.selection.url, self.selection.uncounted_url)
 
     def describe(self) -> str:
         """Return the selection's conditions as text."""

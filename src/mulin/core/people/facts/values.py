@@ -6,21 +6,21 @@ from collections.abc import Iterable, Sequence
 from datetime import date, datetime
 
 from mulin.core.gate import Viewer
-from mulin.core.people.access_log import log_look
-from mulin.core.people.facts.catalogue import Fact, Reading, Type, Value, get_facts
+from mulin.core.people.access_log import log_person_access
+from mulin.core.people.facts.catalogue import Fact, FactContext, FactType, Value, get_facts
 from mulin.core.people.facts.households import HouseholdRow
 from mulin.core.people.facts.selection import PURPOSE
 from mulin.core.people.models import Person
 
 
-def _admit(people: Sequence[Person], fact: Fact, viewer: Viewer) -> Sequence[Person]:
+def _filter_permitted_people(people: Sequence[Person], fact: Fact, viewer: Viewer) -> Sequence[Person]:
     if not fact.verb:
         return people
     paths = tuple(grant.path for grant in viewer.grants if grant.verb == fact.verb)
     return [person for person in people if person.place_path.startswith(paths)]
 
 
-def load_values(
+def load_fact_values(
     people: Iterable[Person],
     keys: Iterable[str],
     *,
@@ -37,18 +37,20 @@ def load_values(
     is logged for each person, with or without a value; only a caller that shows none of the values, or logs
     by itself, may turn that off.
     """
-    reading, wanted = Reading(viewer, now, day, list(people)), list(keys)
+    reading, wanted = FactContext(viewer, now, day, list(people)), list(keys)
     values: dict[int, dict[str, Value]] = {person.pk: dict.fromkeys(wanted) for person in reading.people}
     seen = {}
     for key, fact in get_facts(wanted).items():
-        admitted = _admit(reading.people, fact, viewer)
+        admitted = _filter_permitted_people(reading.people, fact, viewer)
         loaded = fact.load(reading) if admitted else {}
         for person in admitted:
             values[person.pk][key] = loaded.get(person.pk)
         if fact.sensitive and log:
             seen[fact.logged_as] = admitted
     for field, subjects in seen.items():
-        log_look(dict.fromkeys(one.uuid for one in subjects), field=field, purpose=purpose, viewer=viewer, now=now)
+        log_person_access(
+            dict.fromkeys(one.uuid for one in subjects), field=field, purpose=purpose, viewer=viewer, now=now
+        )
     return values
 
 
@@ -67,18 +69,18 @@ def load_household_values(
     A household has a mark, or any other yes, if one of its members has. Everything else is the head's.
     """
     wanted = list(keys)
-    shared = [key for key, fact in get_facts(wanted).items() if fact.type == Type.YES_NO or key == "mark"]
+    shared = [key for key, fact in get_facts(wanted).items() if fact.type == FactType.YES_NO or key == "mark"]
     heads, members = [row.head for row in households], [one for row in households for one in row.members]
     own = [key for key in wanted if key not in shared]
-    values = load_values(heads, own, viewer=viewer, now=now, day=day, purpose=purpose, log=log)
-    each = load_values(members, shared, viewer=viewer, now=now, day=day, purpose=purpose, log=log)
+    values = load_fact_values(heads, own, viewer=viewer, now=now, day=day, purpose=purpose, log=log)
+    each = load_fact_values(members, shared, viewer=viewer, now=now, day=day, purpose=purpose, log=log)
     for row in households:
         for key in shared:
-            values[row.head.pk][key] = _join([each[one.pk][key] for one in row.members])
+            values[row.head.pk][key] = _combine_member_values([each[one.pk][key] for one in row.members])
     return values
 
 
-def _join(values: list[Value]) -> Value:
+def _combine_member_values(values: list[Value]) -> Value:
     if words := [word for value in values if isinstance(value, str) for word in value.split("、")]:
         return "、".join(dict.fromkeys(words))
     return True if any(values) else None if None in values else False

@@ -33,7 +33,7 @@ class Need(models.Model):
     @property
     def title(self) -> str:
         """Return the need's name in the visitor's language."""
-        return language.title(self.name, self.name_en)
+        return language.choose_localized_name(self.name, self.name_en)
 
 
 class StepFree(models.TextChoices):
@@ -78,7 +78,7 @@ class Facility(models.Model):
     @property
     def title(self) -> str:
         """Return the facility's name in the visitor's language, if it has one."""
-        return language.title(self.name, self.name_en)
+        return language.choose_localized_name(self.name, self.name_en)
 
     @property
     def point(self) -> tuple[int, int] | None:

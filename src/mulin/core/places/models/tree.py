@@ -7,7 +7,7 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.language import in_english
+from mulin.core.language import is_english_active
 from mulin.core.places import address
 
 
@@ -71,6 +71,8 @@ class Place(models.Model):
     @property
     def title(self) -> str:
         """Return the place's name in the visitor's language, if it has one."""
-        if not in_english():
+        if not is_english_active():
             return self.name
-        return self.name_en or (address.english(self.name) if self.kind in (Kind.BUILDING, Kind.DOOR) else self.name)
+        return self.name_en or (
+            address.translate_address_name(self.name) if self.kind in (Kind.BUILDING, Kind.DOOR) else self.name
+        )

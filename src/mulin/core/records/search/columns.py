@@ -13,22 +13,22 @@ from mulin.engines.text.questions import Spellings, build_number_pattern, read_q
 from mulin.engines.text.tokens import normal
 
 
-def match_pattern(pattern: str, columns: Sequence[str]) -> Q:
+def build_regex_filter(pattern: str, columns: Sequence[str]) -> Q:
     """Return a Q for rows in which a regular expression matches one of the columns."""
     return reduce(or_, (Q((f"{column}__regex", pattern)) for column in columns))
 
 
-def _match_word(ways: Spellings, columns: Sequence[str]) -> Q:
+def _build_word_filter(ways: Spellings, columns: Sequence[str]) -> Q:
     if pattern := build_number_pattern(ways):
-        return match_pattern(pattern, columns)
+        return build_regex_filter(pattern, columns)
     return reduce(or_, (Q((f"{column}__icontains", ways[0])) for column in columns))
 
 
-def match_columns(text: str, columns: Sequence[str]) -> Q:
+def build_column_search_filter(text: str, columns: Sequence[str]) -> Q:
     """Return a Q for rows that contain every search word in one of the columns; blank text matches nothing."""
 
     def contain(words: Iterable[Spellings]) -> Q:
-        each = [_match_word(ways, columns) for ways in words]
+        each = [_build_word_filter(ways, columns) for ways in words]
         return reduce(and_, each) if each else Q(pk__in=[])
 
     found = contain(read_question(text))
@@ -41,7 +41,7 @@ def match_columns(text: str, columns: Sequence[str]) -> Q:
     )
 
 
-def matches_texts(text: str, texts: Iterable[str]) -> bool:
+def contains_all_search_words(text: str, texts: Iterable[str]) -> bool:
     """Return whether every search word occurs in one of the texts."""
     whole = "\n".join(map(normal, texts))
     return all(re.search(build_number_pattern(ways) or re.escape(ways[0]), whole) for ways in read_question(text))

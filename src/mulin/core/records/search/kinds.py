@@ -15,11 +15,11 @@ from django.utils.functional import Promise
 
 from mulin.core.registry import Registry
 
-ROOM = 1 << 40  # keys of one kind
+KEYS_PER_KIND = 1 << 40  # keys of one kind
 KINDS = 1 << 22
 
 
-class Text(NamedTuple):
+class SearchText(NamedTuple):
     """The searchable text of one object."""
 
     pk: int
@@ -28,7 +28,7 @@ class Text(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Kind:
+class SearchKind:
     """A kind of object that full-text search can find.
 
     Attributes
@@ -46,25 +46,25 @@ class Kind:
     name: str
     title: str | Promise
     size: Callable[[], int]
-    texts: Callable[[Sequence[int] | None], Iterator[Text]]
+    texts: Callable[[Sequence[int] | None], Iterator[SearchText]]
     columns: Sequence[str] = ()
 
 
-_kinds: Registry[str, Kind] = Registry()
+_kinds: Registry[str, SearchKind] = Registry()
 
 
-def first(kind: str) -> int:
+def compute_key_range_start(kind: str) -> int:
     """Return the start of a kind's key range in the search index; an object's key is this plus its pk.
 
     Examples
     --------
-    >>> first("voice") % ROOM, first("voice") < 2**62, first("voice") != first("matter")
+    >>> compute_key_range_start("voice") % KEYS_PER_KIND, compute_key_range_start("voice") < 2**62, compute_key_range_start("voice") != compute_key_range_start("matter")
     (0, True, True)
     """
-    return zlib.crc32(kind.encode()) % KINDS * ROOM
+    return zlib.crc32(kind.encode()) % KINDS * KEYS_PER_KIND
 
 
-def register(kind: Kind) -> None:
+def register(kind: SearchKind) -> None:
     """Register a searchable kind, replacing one of the same name.
 
     Raises
@@ -72,20 +72,22 @@ def register(kind: Kind) -> None:
     ValueError
         Its range is already another's: it needs another name.
     """
-    if any(first(other) == first(kind.name) for other in _kinds if other != kind.name):
+    if any(
+        compute_key_range_start(other) == compute_key_range_start(kind.name) for other in _kinds if other != kind.name
+    ):
         raise ValueError(kind.name)
     _kinds.add(kind.name, kind)
 
 
-def every() -> list[Kind]:
+def list_search_kinds() -> list[SearchKind]:
     return list(_kinds.values())
 
 
-def get_columns(name: str) -> Sequence[str]:
+def get_search_columns(name: str) -> Sequence[str]:
     """Return the lookups that hold a searchable kind's texts, if it declares any."""
     return _kinds[name].columns if name in _kinds else ()
 
 
-def named(name: str) -> Kind:
+def get_search_kind(name: str) -> SearchKind:
     """Return the searchable kind with this name."""
     return _kinds[name]

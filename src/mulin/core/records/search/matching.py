@@ -15,20 +15,20 @@ from django.db import connections
 from django.db.models import BigIntegerField, BooleanField, Exists, Expression, F, Func, Model, OuterRef, QuerySet
 
 from mulin.core.records.models import Findable
-from mulin.core.records.search.columns import match_pattern
-from mulin.core.records.search.kinds import ROOM, first, get_columns
-from mulin.core.records.terms import LONG, mark
+from mulin.core.records.search.columns import build_regex_filter
+from mulin.core.records.search.kinds import KEYS_PER_KIND, compute_key_range_start, get_search_columns
+from mulin.core.records.terms import OVERFLOW_TERM, encode_tag_as_term
 from mulin.engines.text.questions import build_number_pattern, read_question
 from mulin.engines.text.tokens import Query, query, query_any
 
 ROWS = Findable._meta.db_table  # noqa: SLF001 - Django's documented options
-FOUND = "records_found"  # SQLite's full-text table over it
+FTS_TABLE = "records_found"  # SQLite's full-text table over it
 LONGEST = 200  # characters of a question; what is longer than any sentence is cut there
 
 Row = TypeVar("Row", bound=Model)
 
 
-class Found(Func):
+class IndexMatch(Func):
     """The SQL condition that an object's index row contains the words; the index table must be in FROM."""
 
     output_field = BooleanField()
@@ -36,44 +36,44 @@ class Found(Func):
 
     def __init__(self, key: Expression | F, kind: str, asked: Query, marks: Sequence[str]) -> None:
         super().__init__(key)
-        self.kind, self.asked, self.marks = kind, asked, tuple(sorted({mark(tag) for tag in marks}))
+        self.kind, self.asked, self.marks = kind, asked, tuple(sorted({encode_tag_as_term(tag) for tag in marks}))
 
     def as_sqlite(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # type: ignore[override] # noqa: ARG002
         """Compile the match for SQLite, so that the full-text table drives the join."""
         key, parameters = compiler.compile(self.source_expressions[0])
         marks = " OR ".join(f'"{one}"' for one in self.marks)
         words = " AND ".join(part for part in (self.asked.fts5, f"({marks})" if marks else "") if part)
-        start = first(self.kind)
+        start = compute_key_range_start(self.kind)
         return (
-            f"({FOUND} MATCH %s AND {FOUND}.rowid BETWEEN %s AND %s AND {key} = {FOUND}.rowid - %s)",
-            (words, start, start + ROOM - 1, *parameters, start),
+            f"({FTS_TABLE} MATCH %s AND {FTS_TABLE}.rowid BETWEEN %s AND %s AND {key} = {FTS_TABLE}.rowid - %s)",
+            (words, start, start + KEYS_PER_KIND - 1, *parameters, start),
         )
 
     def as_postgresql(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # noqa: ARG002
         """Compile the match for PostgreSQL as a join with the index table."""
         key, parameters = compiler.compile(self.source_expressions[0])
         said, asked = self._build_tsquery_sql()
-        return f"({key} = {ROWS}.id - %s AND {said})", (*parameters, first(self.kind), *asked)
+        return f"({key} = {ROWS}.id - %s AND {said})", (*parameters, compute_key_range_start(self.kind), *asked)
 
     def _build_tsquery_sql(self) -> tuple[str, list[Any]]:
         """Return the tsquery condition: phrases where all positions are indexed, else character pairs and LIKE."""
         marks = " | ".join(f"'{one}'" for one in self.marks)
         tagged = f" & ({marks})" if marks else ""
-        start = first(self.kind)
+        start = compute_key_range_start(self.kind)
         exact, loose = (
             f"{self.asked.tsquery}{tagged}".lstrip(" &"),
-            f"'{LONG}' & {self.asked.tsquery_any_length}{tagged}",
+            f"'{OVERFLOW_TERM}' & {self.asked.tsquery_any_length}{tagged}",
         )
         patterns = self.asked.like_any
         like = " AND ".join("(" + " OR ".join([f"{ROWS}.text LIKE %s"] * len(ways)) + ")" for ways in patterns)
         long = f" OR ({ROWS}.terms @@ %s::tsquery AND {like})" if like else ""
         return (
             f"{ROWS}.id BETWEEN %s AND %s AND ({ROWS}.terms @@ %s::tsquery{long})",
-            [start, start + ROOM - 1, exact, *([loose, *chain(*patterns)] if like else [])],
+            [start, start + KEYS_PER_KIND - 1, exact, *([loose, *chain(*patterns)] if like else [])],
         )
 
 
-class Gathered(Found):
+class RareWordMatch(IndexMatch):
     """An index match for rare words, which collects the matching keys first.
 
     A word's frequency over all kinds tells PostgreSQL nothing about this kind, and it would scan every row.
@@ -84,17 +84,17 @@ class Gathered(Found):
         key, parameters = compiler.compile(self.source_expressions[0])
         said, asked = self._build_tsquery_sql()
         found = f"SELECT {ROWS}.id - %s FROM {ROWS} WHERE {said}"  # noqa: S608 - the table's own name
-        return f"({key} = ANY(ARRAY({found})))", (*parameters, first(self.kind), *asked)
+        return f"({key} = ANY(ARRAY({found})))", (*parameters, compute_key_range_start(self.kind), *asked)
 
 
-class Newest(Func):
+class IndexOrder(Func):
     """An ordering expression that follows the search index's own key order."""
 
     output_field = BigIntegerField()
 
     def as_sqlite(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # type: ignore[override] # noqa: ARG002
         """Order by the rowid of the full-text table."""
-        return f"{FOUND}.rowid", ()
+        return f"{FTS_TABLE}.rowid", ()
 
     def as_postgresql(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # noqa: ARG002
         """Order by the key of the index table."""
@@ -107,12 +107,12 @@ def _exclude_longer_numbers(rows: QuerySet[Row], asked: Query, columns: Sequence
     for ways in asked.spellings if columns else ():
         if whole := build_number_pattern(ways):
             # The columns are not in normal form: a row in which they show no spelling at all stays.
-            spelled = Exists(same.filter(match_pattern("|".join(ways), columns)))
-            rows = rows.filter(Exists(same.filter(match_pattern(whole, columns))) | ~spelled)
+            spelled = Exists(same.filter(build_regex_filter("|".join(ways), columns)))
+            rows = rows.filter(Exists(same.filter(build_regex_filter(whole, columns))) | ~spelled)
     return rows
 
 
-def matching(
+def filter_by_search(
     queryset: QuerySet[Row], kind: str, words: str, *, marks: Sequence[str] = (), few: bool = False, exact: bool = False
 ) -> QuerySet[Row]:
     """Filter rows to those that contain every search word and one of the `marks`, if given; newest first.
@@ -124,10 +124,10 @@ def matching(
     asked = query(words[:LONGEST]) if exact else query_any(read_question(words[:LONGEST]))
     if not asked and not marks:
         return queryset.order_by("-pk")
-    queryset = _exclude_longer_numbers(queryset, asked, get_columns(kind))
+    queryset = _exclude_longer_numbers(queryset, asked, get_search_columns(kind))
     sqlite = connections[queryset.db].vendor == "sqlite"
     if few and not sqlite:
-        return queryset.filter(Gathered(F("pk"), kind, asked, marks)).order_by("-pk")
-    rows = queryset.filter(Found(F("pk"), kind, asked, marks))
-    rows.query.extra_tables += (FOUND if sqlite else ROWS,)
-    return rows.order_by(Newest().desc())
+        return queryset.filter(RareWordMatch(F("pk"), kind, asked, marks)).order_by("-pk")
+    rows = queryset.filter(IndexMatch(F("pk"), kind, asked, marks))
+    rows.query.extra_tables += (FTS_TABLE if sqlite else ROWS,)
+    return rows.order_by(IndexOrder().desc())

@@ -14,8 +14,14 @@ from mulin.core.records import checks
 from mulin.core.records.checks import Finding
 from mulin.core.records.models import Findable
 from mulin.core.records.search import installing
-from mulin.core.records.search.kinds import ROOM, Kind, Text, every, first
-from mulin.core.records.search.writing import batched, index_many, row
+from mulin.core.records.search.kinds import (
+    KEYS_PER_KIND,
+    SearchKind,
+    SearchText,
+    compute_key_range_start,
+    list_search_kinds,
+)
+from mulin.core.records.search.writing import build_index_row, index_search_texts, iter_batches
 
 EMPTY = "DELETE FROM records_findable"
 STALE = (
@@ -26,62 +32,62 @@ STALE = (
 Progress = Callable[[str, int, int], None]
 
 
-def _quiet(_name: str, _done: int, _size: int) -> None:
+def _ignore_progress(_name: str, _done: int, _size: int) -> None:
     """Discard a progress report."""
 
 
-def rebuild(*, using: str = DEFAULT_DB_ALIAS, progress: Progress = _quiet) -> int:
+def rebuild_search_index(*, using: str = DEFAULT_DB_ALIAS, progress: Progress = _ignore_progress) -> int:
     """Rebuild the search index in one transaction from the default database's texts; return how many it holds."""
     done = 0
     with transaction.atomic(using=using):
-        _empty(using)
-        for kind in every():
+        _clear_search_index(using)
+        for kind in list_search_kinds():
             size, of_kind = kind.size(), 0
-            for some in batched(kind.texts(None)):
-                index_many(kind.name, some, using=using)
+            for some in iter_batches(kind.texts(None)):
+                index_search_texts(kind.name, some, using=using)
                 of_kind += len(some)
                 progress(str(kind.title), of_kind, size)
             done += of_kind
     return done
 
 
-def _empty(using: str) -> None:
+def _clear_search_index(using: str) -> None:
     if connections[using].vendor == "sqlite":  # without its triggers, which would go row by row
-        installing.remove(using)
+        installing.drop_search_index(using)
     with connections[using].cursor() as cursor:
         cursor.execute(EMPTY)
     if connections[using].vendor == "sqlite":
-        installing.install(using)
+        installing.install_search_index(using)
 
 
-def differences(kind: Kind) -> Iterator[int | Finding]:
+def verify_search_kind(kind: SearchKind) -> Iterator[int | Finding]:
     """Yield a finding wherever a kind's index differs from its texts, and the counts of texts examined."""
-    start = first(kind.name)
+    start = compute_key_range_start(kind.name)
     behind = start
-    for some in batched(kind.texts(None)):
+    for some in iter_batches(kind.texts(None)):
         top = start + some[-1].pk
         there = set(Findable.objects.filter(id__gt=behind, id__lte=top).values_list("id", flat=True))
         wanted = {start + one.pk: one for one in some}
         for key in sorted(there - set(wanted)):
-            yield _finding(kind, key - start, "检索里还有它，原文已经没有了")
+            yield _build_index_finding(kind, key - start, "检索里还有它，原文已经没有了")
         for key in sorted(set(wanted) - there):
-            yield _finding(kind, key - start, "检索里找不到它")
-        for key in _stale(kind.name, [one for one in some if start + one.pk in there]):
-            yield _finding(kind, key - start, "检索里的字和原文不一样")
+            yield _build_index_finding(kind, key - start, "检索里找不到它")
+        for key in _list_stale_index_keys(kind.name, [one for one in some if start + one.pk in there]):
+            yield _build_index_finding(kind, key - start, "检索里的字和原文不一样")
         behind = top
         yield len(some)
-    for key in Findable.objects.filter(id__gt=behind, id__lt=start + ROOM).values_list("id", flat=True):
-        yield _finding(kind, key - start, "检索里还有它，原文已经没有了")
+    for key in Findable.objects.filter(id__gt=behind, id__lt=start + KEYS_PER_KIND).values_list("id", flat=True):
+        yield _build_index_finding(kind, key - start, "检索里还有它，原文已经没有了")
 
 
-def _finding(kind: Kind, pk: int, what: str) -> Finding:
+def _build_index_finding(kind: SearchKind, pk: int, what: str) -> Finding:
     return Finding(f"{kind.title} {pk}", f"{what}：运行 mulin reindex 可以重建")
 
 
-def _stale(kind: str, texts: list[Text]) -> list[int]:
+def _list_stale_index_keys(kind: str, texts: list[SearchText]) -> list[int]:
     """Return the keys of index rows whose terms differ from their texts; PostgreSQL compares in SQL."""
     connection = connections[DEFAULT_DB_ALIAS]
-    wanted = {one.id: one for one in (row(kind, text, connection.vendor) for text in texts)}
+    wanted = {one.id: one for one in (build_index_row(kind, text, connection.vendor) for text in texts)}
     if connection.vendor == "sqlite":
         stored = Findable.objects.filter(id__in=list(wanted)).values_list("id", "terms", "text")
         return sorted(key for key, terms, text in stored if (terms, text) != (wanted[key].terms, wanted[key].text))
@@ -92,24 +98,24 @@ def _stale(kind: str, texts: list[Text]) -> list[int]:
         return [key for (key,) in cursor.fetchall()]
 
 
-def _whole() -> Iterator[int | Finding]:
+def _verify_search_index() -> Iterator[int | Finding]:
     """Verify that the search index exists, matches its rows, and that those match the source texts."""
-    for name in sorted(installing.absent()):
+    for name in sorted(installing.list_missing_index_objects()):
         yield Finding(name, f"数据库里少了检索用的 {name}：运行 mulin migrate 可以装回")
-    if not installing.absent():
-        yield from _inside()
-    for kind in every():
-        yield from differences(kind)
-    known = [first(kind.name) for kind in every()]
+    if not installing.list_missing_index_objects():
+        yield from _verify_fts_integrity()
+    for kind in list_search_kinds():
+        yield from verify_search_kind(kind)
+    known = [compute_key_range_start(kind.name) for kind in list_search_kinds()]
     others = Findable.objects.all()
     for start in known:
-        others = others.exclude(id__gte=start, id__lt=start + ROOM)
+        others = others.exclude(id__gte=start, id__lt=start + KEYS_PER_KIND)
     left = others.count()
     if left:
         yield Finding("检索", f"检索里有 {left} 条不知道是什么的：运行 mulin reindex 可以重建")
 
 
-def _inside() -> Iterator[Finding]:
+def _verify_fts_integrity() -> Iterator[Finding]:
     """Run SQLite's integrity check of the full-text table; PostgreSQL's index needs none."""
     connection = connections[DEFAULT_DB_ALIAS]
     if connection.vendor != "sqlite":
@@ -121,25 +127,27 @@ def _inside() -> Iterator[Finding]:
         yield Finding("检索", "检索表和它的行对不上：运行 mulin reindex 可以重建")
 
 
-def after_migration(using: str = DEFAULT_DB_ALIAS, **_: Any) -> None:
+def restore_index_after_migrate(using: str = DEFAULT_DB_ALIAS, **_: Any) -> None:
     """Reinstall the search index, and fill it for each kind that has objects but no index rows yet."""
-    installing.install(using)
-    if using != DEFAULT_DB_ALIAS or not _all_migrated():
+    installing.install_search_index(using)
+    if using != DEFAULT_DB_ALIAS or not _is_fully_migrated():
         return
-    for kind in every():
-        start = first(kind.name)
-        if not Findable.objects.filter(id__gte=start, id__lt=start + ROOM).exists() and kind.size():
+    for kind in list_search_kinds():
+        start = compute_key_range_start(kind.name)
+        if not Findable.objects.filter(id__gte=start, id__lt=start + KEYS_PER_KIND).exists() and kind.size():
             with transaction.atomic():
-                index_many(kind.name, kind.texts(None))
+                index_search_texts(kind.name, kind.texts(None))
 
 
-def _all_migrated() -> bool:
+def _is_fully_migrated() -> bool:
     """Return whether every migration is applied, so that the tables match this code."""
     loader = MigrationLoader(connections[DEFAULT_DB_ALIAS])
     return set(loader.graph.leaf_nodes()) <= set(loader.applied_migrations)
 
 
-def register_own(sender: Any) -> None:
+def register_search_index_hooks(sender: Any) -> None:
     """Register the search index's integrity check and its `post_migrate` receiver."""
-    checks.register(checks.Check("检索", lambda: sum(kind.size() for kind in every()), _whole))
-    post_migrate.connect(after_migration, sender=sender, dispatch_uid="finding")
+    checks.register(
+        checks.Check("检索", lambda: sum(kind.size() for kind in list_search_kinds()), _verify_search_index)
+    )
+    post_migrate.connect(restore_index_after_migrate, sender=sender, dispatch_uid="finding")

@@ -10,55 +10,57 @@ from django.db import connections
 from django.db.utils import DEFAULT_DB_ALIAS
 
 from mulin.core.records.models import Findable
-from mulin.core.records.search.kinds import Text, first, named
-from mulin.core.records.terms import LONG, runs_out, terms_of
+from mulin.core.records.search.kinds import SearchText, compute_key_range_start, get_search_kind
+from mulin.core.records.terms import OVERFLOW_TERM, build_search_terms, exceeds_tsvector_limits
 from mulin.engines.text.tokens import normal
 
 BATCH = 500
 One = TypeVar("One")
 
 
-def batched(many: Iterable[One]) -> Iterator[list[One]]:
+def iter_batches(many: Iterable[One]) -> Iterator[list[One]]:
     """Yield the items in lists of at most `BATCH`."""
     rest = iter(many)
     while some := list(islice(rest, BATCH)):
         yield some
 
 
-def row(kind: str, one: Text, vendor: str) -> Findable:
+def build_index_row(kind: str, one: SearchText, vendor: str) -> Findable:
     """Build the unsaved search index row of a text."""
-    terms = terms_of(one.text, one.marks)
-    if vendor == "postgresql" and runs_out(terms):
-        return Findable(id=first(kind) + one.pk, terms=f"{LONG} {terms}", text=normal(one.text))
-    return Findable(id=first(kind) + one.pk, terms=terms, text="")
+    terms = build_search_terms(one.text, one.marks)
+    if vendor == "postgresql" and exceeds_tsvector_limits(terms):
+        return Findable(
+            id=compute_key_range_start(kind) + one.pk, terms=f"{OVERFLOW_TERM} {terms}", text=normal(one.text)
+        )
+    return Findable(id=compute_key_range_start(kind) + one.pk, terms=terms, text="")
 
 
-def index_many(kind: str, texts: Iterable[Text], *, using: str = DEFAULT_DB_ALIAS) -> None:
+def index_search_texts(kind: str, texts: Iterable[SearchText], *, using: str = DEFAULT_DB_ALIAS) -> None:
     """Add many texts to the search index, replacing earlier versions."""
     vendor, rows = connections[using].vendor, Findable.objects.using(using)
-    for some in batched(texts):
+    for some in iter_batches(texts):
         rows.bulk_create(
-            [row(kind, one, vendor) for one in some],
+            [build_index_row(kind, one, vendor) for one in some],
             update_conflicts=True,
             unique_fields=["id"],
             update_fields=["terms", "text"],
         )
 
 
-def index(kind: str, pk: int, text: str, *, marks: Sequence[str] = ()) -> None:
+def index_search_text(kind: str, pk: int, text: str, *, marks: Sequence[str] = ()) -> None:
     """Add one object's text to the search index, replacing an earlier version."""
-    index_many(kind, [Text(pk, text, marks)])
+    index_search_texts(kind, [SearchText(pk, text, marks)])
 
 
-def forget(kind: str, pks: Iterable[int]) -> None:
+def remove_from_search_index(kind: str, pks: Iterable[int]) -> None:
     """Remove objects' texts from the search index."""
-    for some in batched(pks):
-        Findable.objects.filter(id__in=[first(kind) + pk for pk in some]).delete()
+    for some in iter_batches(pks):
+        Findable.objects.filter(id__in=[compute_key_range_start(kind) + pk for pk in some]).delete()
 
 
-def refresh(kind: str, pks: Sequence[int]) -> None:
+def refresh_search_index(kind: str, pks: Sequence[int]) -> None:
     """Reindex some objects from their current texts, removing those that no longer have one."""
-    for some in batched(pks):
-        texts = list(named(kind).texts(some))
-        index_many(kind, texts)
-        forget(kind, set(some) - {one.pk for one in texts})
+    for some in iter_batches(pks):
+        texts = list(get_search_kind(kind).texts(some))
+        index_search_texts(kind, texts)
+        remove_from_search_index(kind, set(some) - {one.pk for one in texts})

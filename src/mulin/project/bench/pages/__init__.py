@@ -74,10 +74,10 @@ def _month() -> Figure:
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.core import measuring  # noqa: PLC0415
-    from mulin.core.records.definitions import shifted  # noqa: PLC0415
+    from mulin.core.records.definitions import shift_month  # noqa: PLC0415
 
     began = time.process_time()
-    rows = measuring.count(shifted(timezone.localdate(), -1), "BG/")
+    rows = measuring.compute_monthly_indicators(shift_month(timezone.localdate(), -1), "BG/")
     return Figure(
         "distances.month_cpu_s", round(time.process_time() - began, 2), "s", target=30, note=f"{len(rows)} sums"
     )

@@ -20,8 +20,8 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person
 from mulin.core.places.actions import add_place
 from mulin.core.places.models import Place
-from mulin.core.places.queries import communities
-from mulin.core.records.days import local_day, midnight
+from mulin.core.places.queries import list_communities
+from mulin.core.records.days import start_of_day, to_local_date
 from mulin.project.bench import Figure
 
 FESTIVAL, OCCASIONS, ROLL = "三十个摊位", 3000, 40
@@ -36,14 +36,14 @@ def _announce(kind: str, title: str, place: Place, starts: list[datetime], helpe
 
 
 def _morning(days: int) -> datetime:
-    return midnight(local_day(timezone.now()) + timedelta(days=days)) + timedelta(hours=9)
+    return start_of_day(to_local_date(timezone.now()) + timedelta(days=days)) + timedelta(hours=9)
 
 
 def year() -> Activity:
     """Create a year of weekly practices and courses plus a festival, once, and return the festival."""
     if there := Activity.objects.filter(title=FESTIVAL).first():
         return there
-    homes, made = list(communities()), 0
+    homes, made = list(list_communities()), 0
     while Occasion.objects.count() < OCCASIONS:
         made += 1
         weeks, home = [_morning(1 + made % 7 + 7 * week) for week in range(48)], homes[made % len(homes)]
@@ -58,7 +58,7 @@ def year() -> Activity:
 
 def next_month() -> str:
     """Return next month as YYYY-MM, which lies wholly within the generated year of sessions."""
-    return f"{local_day(timezone.now()).replace(day=1) + timedelta(days=32):%Y-%m}"
+    return f"{to_local_date(timezone.now()).replace(day=1) + timedelta(days=32):%Y-%m}"
 
 
 def bare_activity(row: Activity, _request: HttpRequest) -> HttpResponse:

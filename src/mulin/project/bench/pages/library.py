@@ -13,10 +13,10 @@ from django.utils import timezone
 
 from mulin.apps.sharing.actions import setup, waiting
 from mulin.apps.sharing.models import Copy, Loan, Station
-from mulin.core.access.actions import issue_card, sign_in_by_card
-from mulin.core.csv_export import as_xlsx
+from mulin.core.access.actions import issue_neighbour_card, sign_in_by_card
+from mulin.core.csv_export import build_xlsx
 from mulin.core.gate import SYSTEM
-from mulin.core.groups.actions import appoint, found_group
+from mulin.core.groups.actions import appoint_to_office, create_group
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility, Place
 from mulin.project.bench import Figure, Missing
@@ -44,8 +44,8 @@ def _street(residents: int) -> Station:
     room = Facility.objects.create(
         need="library", name="图书室", place_path=home.path, lat_e7=0, lon_e7=0, starts_on=date.min
     )
-    group = found_group(key="GH:readers", kind="team", name="图书室小组", place=home, by=SYSTEM, now=now)
-    appoint(
+    group = create_group(key="GH:readers", kind="team", name="图书室小组", place=home, by=SYSTEM, now=now)
+    appoint_to_office(
         group=group,
         title="组长",
         person=Person.objects.earliest("pk"),
@@ -65,7 +65,7 @@ def _import(books: int) -> Iterator[Figure]:
     for at, (column, text) in zip(BROKEN, ((0, ""), (4, "9787020002208"), (5, "不知道放哪里")), strict=True):
         # Spreadsheet lines count from 1, and the first is the header.
         rows[at - 2][column] = text
-    data = as_xlsx([["书名", "作者", "出版社", "出版年", "ISBN", "索书号", "条码"], *rows])
+    data = build_xlsx([["书名", "作者", "出版社", "出版年", "ISBN", "索书号", "条码"], *rows])
     began, cpu, now = time.perf_counter(), time.process_time(), timezone.now()
     sheet, kind = read(data), KINDS["books"]
     source = history.begin(kind="books", name="books.xlsx", data=data, by=SYSTEM, now=now)
@@ -106,7 +106,7 @@ def figures(books: int, residents: int) -> Iterator[Figure]:
     yield from _import(books)
     _earlier_loans(station)
     town.analyse()
-    first, *readers = (issue_card(one, by=SYSTEM, now=now) for one in Person.objects.order_by("pk")[:9])
+    first, *readers = (issue_neighbour_card(one, by=SYSTEM, now=now) for one in Person.objects.order_by("pk")[:9])
     desk = signed_in(sign_in_by_card(first.card, pin=first.pin, now=now), how="card")
     free = Copy.objects.exclude(loans__state=Loan.State.OUT).select_related("item").order_by("pk")
     copies, lines = list(free[:TIMES]), []

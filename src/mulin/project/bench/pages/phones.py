@@ -29,7 +29,7 @@ import mulin
 from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM
-from mulin.core.places.queries import communities
+from mulin.core.places.queries import list_communities
 from mulin.project.bench import Figure, Missing
 from mulin.project.bench.pages.visits import BadAnswer, signed_in
 from mulin.project.demo.serving import HOST, free_port
@@ -107,7 +107,7 @@ def _worker() -> str:
     """Create a signed-in worker and return the session's Cookie header."""
     now = timezone.now()
     login = Login.objects.create(username="bench-worker", kind=Login.Kind.STAFF, display_name="社工", created_at=now)
-    grant_role(login, role="worker", place=communities()[0], by=SYSTEM, now=now)
+    grant_role(login, role="worker", place=list_communities()[0], by=SYSTEM, now=now)
     return "; ".join(f"{name}={value}" for name, value in signed_in(login, how="password").cookies.items())
 
 

@@ -18,7 +18,7 @@ from mulin.apps.voice.rules.matter import LIVE
 from mulin.core.access.models import Login
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Place
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.project.bench.pages import activities, bare, elections
 from mulin.project.bench.pages.visits import Browser, signed_in, with_slip
 
@@ -174,4 +174,4 @@ def today() -> str:
     """Return today's local date in ISO format, for filling in forms."""
     from django.utils import timezone  # noqa: PLC0415
 
-    return local_day(timezone.now()).isoformat()
+    return to_local_date(timezone.now()).isoformat()

@@ -79,7 +79,7 @@ def fill(size: Size, today: date) -> list[str]:
     for done in twins.multiply(size.matters, others=size.matters // 6, seed=SEED):
         say(f"{done} 件")
     analyse()
-    return [f"{finding.where}: {finding.what}" for finding in checks.findings()]
+    return [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
 
 
 def analyse() -> None:
@@ -113,13 +113,13 @@ def build_town(size: Size) -> None:
     from django.db import connection  # noqa: PLC0415
     from django.utils import timezone  # noqa: PLC0415
 
-    from mulin.core.records.days import local_day  # noqa: PLC0415
+    from mulin.core.records.days import to_local_date  # noqa: PLC0415
     from mulin.project.demo import build, year  # noqa: PLC0415
 
     if standing(size):
         build.make_tables()
         return
-    today = local_day(year.latest_morning(timezone.now()))
+    today = to_local_date(year.latest_morning(timezone.now()))
     if connection.vendor == "sqlite":
         entry: dict[str, Any] = connection.settings_dict
         target = Path(str(entry["NAME"]))

@@ -26,11 +26,11 @@ from mulin.apps.voice.rules.matter import Phase
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.records import search as search_index
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Entry, Sealed, SealKey, Series, Thread
-from mulin.core.records.numbering import compose
-from mulin.core.records.sealed import mac
-from mulin.core.records.writing import Line, writing
+from mulin.core.records.numbering import format_register_number
+from mulin.core.records.sealed import compute_text_mac
+from mulin.core.records.writing import EntryData, write_to_register
 
 YEARS = 1000  # days over which what is closed is spread
 FEW = 6  # days over which what is running is spread
@@ -157,7 +157,7 @@ class Town:
         """Return the next reference number for the same place as `like`, in the year of `day`."""
         code = like.partition("-")[0]
         self.series[(code, day.year)] = last = self.series.get((code, day.year), 0) + 1
-        return compose(code, day.year, last)
+        return format_register_number(code, day.year, last)
 
     def save_number_series(self) -> None:
         """Store the last issued reference numbers, so that later threads continue from them."""
@@ -175,7 +175,7 @@ class Batch:
     voices: list[Voice] = field(default_factory=list)
     matters: list[Matter] = field(default_factory=list)
     rest: dict[type[Model], list[Model]] = field(default_factory=dict)
-    lines: list[tuple[Thread, Line]] = field(default_factory=list)
+    lines: list[tuple[Thread, EntryData]] = field(default_factory=list)
 
     def add(self, row: Model) -> None:
         """Add a row that no other row of the batch refers to."""
@@ -183,13 +183,13 @@ class Batch:
 
     def insert(self) -> None:
         """Insert the batch's rows, index them for search, and append its entries in time order."""
-        with writing(by=SYSTEM, now=max(line.at for _thread, line in self.lines)) as writer:
+        with write_to_register(by=SYSTEM, now=max(line.at for _thread, line in self.lines)) as writer:
             first: list[list[Any]] = [self.threads, self.sealed, self.keys, self.voices, self.matters]
             for rows in (*first, *self.rest.values()):
                 if rows:
                     type(rows[0])._default_manager.bulk_create(rows)  # noqa: SLF001
-            search_index.refresh(search.VOICE, [row.pk for row in self.voices])
-            search_index.refresh(search.MATTER, [row.pk for row in self.matters])
+            search_index.refresh_search_index(search.VOICE, [row.pk for row in self.voices])
+            search_index.refresh_search_index(search.MATTER, [row.pk for row in self.matters])
             writer.pending += sorted(self.lines, key=lambda pair: pair[1].at)
 
 
@@ -224,8 +224,8 @@ def tell_again(one: Original, shift: timedelta, town: Town, beside: Beside, batc
         batch.keys.append(SealKey(sealed=row, secret=key))
         sealed[name] = row
         words.names[name] = str(row.uuid)
-        words.macs[str(row.uuid)] = mac(key, text)
-    day = local_day(one.first + shift)
+        words.macs[str(row.uuid)] = compute_text_mac(key, text)
+    day = to_local_date(one.first + shift)
     for thread in one.threads:
         words.names[thread.number] = town.issue_next_number(thread.number, day)
     for promise in beside.list_related(Commitment, one.matter.pk) if one.matter else ():
@@ -251,7 +251,7 @@ def tell_again(one: Original, shift: timedelta, town: Town, beside: Beside, batc
     if one.matter:
         _matter_again(one.matter, shift, beside, batch, threads=threads, voices=voices, words=words, sealed=sealed)
     for entry in one.entries:
-        line = Line(
+        line = EntryData(
             entry.verb,
             entry.actor,
             words.names.get(entry.on_behalf_of, entry.on_behalf_of),

@@ -54,13 +54,13 @@ def growing(sizes: tuple[int, ...], options: Options) -> Iterator[Figure]:
 
     from mulin.apps.voice.models import Voice  # noqa: PLC0415
     from mulin.core.records import checks  # noqa: PLC0415
-    from mulin.core.records.days import local_day  # noqa: PLC0415
+    from mulin.core.records.days import to_local_date  # noqa: PLC0415
     from mulin.project.bench.voice.crowd import Crowd  # noqa: PLC0415
     from mulin.project.demo import build, year  # noqa: PLC0415
 
     build.make_tables()
     now = timezone.now()
-    build.fill(build.Options(local_day(year.latest_morning(now)), seed=SEED, residents=400, communities=("GH",)))
+    build.fill(build.Options(to_local_date(year.latest_morning(now)), seed=SEED, residents=400, communities=("GH",)))
     crowd = Crowd(seed=SEED, now=now)
     grown: dict[str, list[tuple[int, float]]] = {}
     for size in sizes:
@@ -71,7 +71,7 @@ def growing(sizes: tuple[int, ...], options: Options) -> Iterator[Figure]:
         yield Figure(
             f"build.cpu_s@{label(size)}", round(cpu_s() - began, 1), "s", note=f"{Voice.objects.count()} voices"
         )
-        wrong = [f"{one.where}: {one.what}" for one in checks.findings()]
+        wrong = [f"{one.where}: {one.what}" for one in checks.run_integrity_checks()]
         if wrong:
             raise Missing("；".join(wrong[:5]))
         for figure in figures(size, options):

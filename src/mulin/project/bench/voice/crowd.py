@@ -22,15 +22,15 @@ from mulin.apps.voice.rules import matter as rules
 from mulin.apps.voice.rules.categories import USUAL
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Group
-from mulin.core.groups.queries import committee_of
+from mulin.core.groups.queries import get_community_committee
 from mulin.core.places.models import Place
-from mulin.core.places.queries import communities
+from mulin.core.places.queries import list_communities
 from mulin.core.records import search as search_index
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Sealed, SealKey, Series, Thread
-from mulin.core.records.numbering import compose
-from mulin.core.records.sealed import mac
-from mulin.core.records.writing import Line, writing
+from mulin.core.records.numbering import format_register_number
+from mulin.core.records.sealed import compute_text_mac
+from mulin.core.records.writing import EntryData, write_to_register
 from mulin.project.bench.voice.sentences import sentences
 
 CHUNK = 2000  # voices of one transaction
@@ -50,10 +50,10 @@ class Quarter:
 def quarters() -> list[Quarter]:
     """Return up to 400 doors and the committee of every community that has doors."""
     found = []
-    for place in communities():
+    for place in list_communities():
         doors = list(Place.objects.filter(path__startswith=place.path, kind="door").order_by("pk")[:400])
         if doors:
-            found.append(Quarter(place.code, doors, committee_of(place.path)))
+            found.append(Quarter(place.code, doors, get_community_committee(place.path)))
     return found
 
 
@@ -63,7 +63,7 @@ class Crowd:
     def __init__(self, *, seed: int, now: datetime) -> None:
         self.chance = random.Random(f"crowd {seed}")  # noqa: S311 - a made-up town
         self.words, self.quarters, self.now = sentences(seed), quarters(), now
-        self.version: ResponseClass = version_on(KLASS, local_day(now))
+        self.version: ResponseClass = version_on(KLASS, to_local_date(now))
         self.series: dict[tuple[str, int], Series] = {}
 
     def add_voices(self, count: int) -> Iterator[int]:
@@ -80,27 +80,27 @@ class Crowd:
             row, _new = Series.objects.get_or_create(place_code=code, year=year)
             self.series[(code, year)] = row
         row.last += 1
-        return compose(code, year, row.last)
+        return format_register_number(code, year, row.last)
 
     def _insert_chunk(self, texts: list[str]) -> None:
         rows: dict[type[Any], list[Any]] = {one: [] for one in (Thread, Sealed, SealKey, Voice, Matter, VoiceLink)}
         self.series.clear()  # others may have taken numbers meanwhile
-        with writing(by=SYSTEM, now=self.now) as writer:
+        with write_to_register(by=SYSTEM, now=self.now) as writer:
             for place, text in enumerate(texts):
                 at = self.now - timedelta(seconds=len(texts) - place)
                 writer.pending += self._build_voice_rows(text, at, rows, opens=place % MATTERS == 0)
             for model, some in rows.items():
                 model._default_manager.bulk_create(some, batch_size=1000)  # noqa: SLF001 - public by name
-            search_index.refresh(search.VOICE, [row.pk for row in rows[Voice]])
-            search_index.refresh(search.MATTER, [row.pk for row in rows[Matter]])
+            search_index.refresh_search_index(search.VOICE, [row.pk for row in rows[Voice]])
+            search_index.refresh_search_index(search.MATTER, [row.pk for row in rows[Matter]])
             Series.objects.bulk_update(self.series.values(), ["last"])
 
     def _build_voice_rows(
         self, text: str, at: datetime, rows: dict[type[Any], list[Any]], *, opens: bool
-    ) -> list[tuple[Thread, Line]]:
+    ) -> list[tuple[Thread, EntryData]]:
         quarter = self.chance.choice(self.quarters)
         door, kind = self.chance.choice(quarter.doors), self.chance.choice(Kind.values)
-        number = self._issue_next_number(quarter.code, local_day(at).year)
+        number = self._issue_next_number(quarter.code, to_local_date(at).year)
         sealed, key = Sealed(text=text), secrets.token_bytes(32)
         state = Voice.State.LINKED if opens else Voice.State.WAITING
         thread = Thread(
@@ -126,7 +126,7 @@ class Crowd:
             state=state,
         )
         heard = {
-            "words": {"sealed": str(sealed.uuid), "mac": mac(key, text)},
+            "words": {"sealed": str(sealed.uuid), "mac": compute_text_mac(key, text)},
             "channel": str(Channel.COUNTER),
             "kind": kind,
             "place": door.path,
@@ -134,7 +134,7 @@ class Crowd:
             "unit": "",
             "words_public": False,
         }
-        lines = [Line("heard", SYSTEM.ref, "", at, heard)]
+        lines = [EntryData("heard", SYSTEM.ref, "", at, heard)]
         rows[Thread].append(thread)
         rows[Sealed].append(sealed)
         rows[SealKey].append(SealKey(sealed=sealed, secret=key))
@@ -146,7 +146,7 @@ class Crowd:
             rows[VoiceLink].append(VoiceLink(voice=voice, matter=matter, at=at, by=SYSTEM.ref))
         return [(thread, line) for line in lines]
 
-    def _build_opened_entry(self, voice: Voice, text: str, quarter: Quarter) -> Line:
+    def _build_opened_entry(self, voice: Voice, text: str, quarter: Quarter) -> EntryData:
         at, version = voice.recorded_at, self.version
         payload = {
             "title": text.partition("，")[0][:60],
@@ -161,10 +161,10 @@ class Crowd:
             "level": 0,
             "voices": [voice.thread.number],
         }
-        return Line("opened", SYSTEM.ref, "", at, payload)
+        return EntryData("opened", SYSTEM.ref, "", at, payload)
 
     @staticmethod
-    def _build_matter(voice: Voice, lines: list[Line], quarter: Quarter) -> Matter:
+    def _build_matter(voice: Voice, lines: list[EntryData], quarter: Quarter) -> Matter:
         state = rules.fold(lines)
         if state is None:
             raise RuntimeError(lines)

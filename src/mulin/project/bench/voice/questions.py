@@ -53,7 +53,9 @@ def questions(texts: Sequence[str], each: int, seed: int = 1) -> list[Question]:
 
 def first_page(words: str) -> list[int]:
     """Run the search page's query and return the newest visible voice ids, plus one to show that more exist."""
-    rows = gate.visible(search_index.matching(Voice.objects.all(), search.VOICE, words, exact=True), READER, "search")
+    rows = gate.filter_visible(
+        search_index.filter_by_search(Voice.objects.all(), search.VOICE, words, exact=True), READER, "search"
+    )
     return list(rows.values_list("pk", flat=True)[: SHOWN + 1])
 
 
@@ -91,7 +93,7 @@ def exactness(asked: Sequence[Question], texts: dict[int, str], at: str) -> Iter
     for one in asked:
         words = query(one.words).words
         truth = {pk for pk, text in plain.items() if all(word in text for word in words)}
-        rows = search_index.matching(Voice.objects.all(), search.VOICE, one.words, exact=True)
+        rows = search_index.filter_by_search(Voice.objects.all(), search.VOICE, one.words, exact=True)
         got = set(rows.values_list("pk", flat=True))
         found, wanted, both = found + len(got), wanted + len(truth), both + len(got & truth)
     note = f"{len(asked)} questions, {wanted} answers by substring"

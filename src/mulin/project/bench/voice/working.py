@@ -16,8 +16,8 @@ from mulin.apps.voice.queries.open_texts import everything, keeper
 from mulin.core.access.models import Login
 from mulin.core.gate import Grant, Viewer
 from mulin.core.places.models import Place
-from mulin.core.places.queries import communities
-from mulin.core.records.days import local_day
+from mulin.core.places.queries import list_communities
+from mulin.core.records.days import to_local_date
 from mulin.engines.text import Message, topics
 from mulin.project.bench import Figure
 from mulin.project.bench.pages.visits import Browser, signed_in
@@ -48,7 +48,7 @@ def lists(at: str, pages: int) -> Figure:
     public, desk = reverse("voice:matters"), reverse("voice:desk")
     asked = [(passer, f"{public}?page={page}") for page in range(1, pages + 1)]
     asked += [(passer, f"{public}?state={state}") for state in ("running", "late", "solved")]
-    asked += [(passer, f"{public}?place={place.path}") for place in communities()[:pages]]
+    asked += [(passer, f"{public}?place={place.path}") for place in list_communities()[:pages]]
     asked += [(worker, f"{desk}?page={page}") for page in range(1, pages + 1)]
     spent = [took(lambda one=one: one[0].ask(one[1])) for one in asked]  # type: ignore[misc]
     middle = statistics.median(spent)
@@ -61,7 +61,7 @@ def suggestions(at: str, count: int) -> Iterator[Figure]:
     said = Voice.objects.filter(state=Voice.State.WAITING).order_by("-pk").select_related("words")[:count]
     texts = [(row.words.text[:READ], row.place_path) for row in said]
     now, began = timezone.now(), time.process_time()
-    keeper.replace_snapshot(everything(local_day(now)))
+    keeper.replace_snapshot(everything(to_local_date(now)))
     yield Figure(f"alike_index.cpu_s@{at}", round(time.process_time() - began, 2), "s", note="nobody waits for it")
     spent = [
         took(lambda text=text, path=path: alike(text, viewer=COUNTER, path=path, now=now))  # type: ignore[misc]

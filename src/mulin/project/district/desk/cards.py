@@ -16,8 +16,8 @@ from mulin.apps.press.rules import method_file
 from mulin.apps.press.rules.methods import PARTS
 from mulin.core import gate
 from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, page
-from mulin.core.places.queries import places_for
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.places.queries import list_permitted_places
 from mulin.core.workbench import Action, Cell, Column, Export, Link, Listing, Record, serve_list, serve_record
 from mulin.project.district import actions, forms
 from mulin.project.district.models import MethodCard, Offer, OfferState
@@ -34,11 +34,11 @@ def _describe_file(file: str, **more: Any) -> dict[str, Any]:
     return {"sent": sent, "ancestors": ancestors, "texts": [pair for pair in texts if pair[1]], **more}
 
 
-@page(verb=SEE)
+@declare_page_access(verb=SEE)
 def list_cards(request: Request) -> HttpResponse:
     """List the method cards that the sub-districts have published."""
     need_view(request.viewer)
-    rows = gate.visible(MethodCard.objects.filter(street__removed_at=None), request.viewer, "list")
+    rows = gate.filter_visible(MethodCard.objects.filter(street__removed_at=None), request.viewer, "list")
     listing = Listing(
         title=TITLE,
         rows=rows.defer("file").order_by("street__position", "pk"),
@@ -52,11 +52,11 @@ def list_cards(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-@page(verb=SEE, post=True)
+@declare_page_access(verb=SEE, post=True)
 def show_card(request: Request, uuid: UUID) -> HttpResponse:
     """Show a method card, with the action that forwards it to other sub-districts."""
     by = request.viewer
-    card = gate.get(MethodCard.objects.filter(street__removed_at=None), by, "read", uuid=uuid)
+    card = gate.get_visible_or_404(MethodCard.objects.filter(street__removed_at=None), by, "read", uuid=uuid)
     send = Action(
         _("推荐给其他街道"),
         lambda form: actions.send_card(
@@ -76,11 +76,11 @@ def show_card(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, record, {"send": send}, next_step="send")
 
 
-@page(verb=PUBLISH, post=True)
+@declare_page_access(verb=PUBLISH, post=True)
 def show_offer(request: Request, uuid: UUID) -> HttpResponse:
     """Show a method card that the district offered to this sub-district, with accept and decline actions."""
     by = request.viewer
-    offer = gate.get(Offer.objects.all(), by, "read", uuid=uuid)
+    offer = gate.get_visible_or_404(Offer.objects.all(), by, "read", uuid=uuid)
 
     def accept_and_redirect(form: forms.AcceptForm) -> str:
         said = form.cleaned_data
@@ -93,7 +93,7 @@ def show_offer(request: Request, uuid: UUID) -> HttpResponse:
         "accept": Action(
             _("导入工作法"),
             accept_and_redirect,
-            partial(forms.AcceptForm, places=places_for(by, PUBLISH), initial={"revision": offer.revision}),
+            partial(forms.AcceptForm, places=list_permitted_places(by, PUBLISH), initial={"revision": offer.revision}),
             offered=offer.state != OfferState.TAKEN,
             success=_("已导入。"),
             note=_("导入以后公开，并注明来自哪里。"),

@@ -18,13 +18,13 @@ from mulin.apps.reports.overview_panels import TREND, format_rate
 from mulin.apps.reports.queries.overview import TREND_MONTHS, Period
 from mulin.apps.voice.queries.rates import least_on
 from mulin.core import gate
-from mulin.core.charts import draw_sparkline, draw_trend
+from mulin.core.charts import render_sparkline, render_trend_chart
 from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, page
-from mulin.core.records.days import local_day
+from mulin.core.pages import Request, declare_page_access
+from mulin.core.records.days import to_local_date
 from mulin.core.records.definitions import DISTANCES
 from mulin.core.records.rates import Rate
-from mulin.core.saving import saved
+from mulin.core.saving import build_spreadsheet_response
 from mulin.core.workbench import Cell
 from mulin.project.district.desk.cells import UNKNOWN, describe_distance, describe_night
 from mulin.project.district.models import Alarm, Street
@@ -69,7 +69,7 @@ def _draw_months(row: Row, year: Period) -> str:
     if any(month.text not in row.months for month in year.months):
         return UNKNOWN
     opened = [row.months[month.text]["opened"] for month in year.months]
-    return draw_sparkline(row.street.title, opened, says=", ".join(map(str, opened)))
+    return render_sparkline(row.street.title, opened, says=", ".join(map(str, opened)))
 
 
 def _build_trend(totals: Totals, year: Period) -> dict[str, Any]:
@@ -82,7 +82,7 @@ def _build_trend(totals: Totals, year: Period) -> dict[str, Any]:
     description = _("每月受理、办结、解决的数量；数字见下方数据表")
     lacking = [[row.street.title for row in totals.rows if month.text not in row.months] for month in months]
     return {
-        "chart": draw_trend(description, labels, bars=series[0], dashed=series[1], solid=series[2]),
+        "chart": render_trend_chart(description, labels, bars=series[0], dashed=series[1], solid=series[2]),
         "rows": list(zip((month.text for month in months), zip(*series, strict=True), lacking, strict=True)),
     }
 
@@ -160,21 +160,21 @@ def _describe_reach(streets: Sequence[Street], now: datetime) -> str:
     return _("%(n)s 个街道，%(fresh)s 个有应答") % {"n": len(streets), "fresh": fresh} if streets else ""
 
 
-@page(verb=SEE, or_verb=RUN)
+@declare_page_access(verb=SEE, or_verb=RUN)
 def show_overview(request: Request) -> HttpResponse:
     """Show every sub-district's figures in the fixed order, with the district totals."""
     need_view(request.viewer)
     now, streets = timezone.now(), list(list_streets(request.viewer))
     span = next((span for span in SPANS if str(span) == request.GET.get("span")), PAGE_SPAN)
-    period, least = Period.ending_now(now, span), least_on(local_day(now))
+    period, least = Period.ending_now(now, span), least_on(to_local_date(now))
     totals = add_figures(streets, [month.text for month in period.months], now)
-    if file := saved(request, TITLE, lambda: _build_export(totals, period), discloses=NOBODY):
+    if file := build_spreadsheet_response(request, TITLE, lambda: _build_export(totals, period), discloses=NOBODY):
         return file
     heads = [_("受理事项"), pgettext("overview", "在办"), pgettext("overview", "逾期"), _("按时办结率"), _("解决率")]
     # If no sub-district has sent figures, the total is shown as unknown, not as zero.
     total = _build_cells(totals.counts if len(totals.lacking) < len(streets) else None, least)
     month, figures = add_distances(streets)
-    alarms = gate.visible(Alarm.objects.filter(acknowledged_at=None), request.viewer, "list")
+    alarms = gate.filter_visible(Alarm.objects.filter(acknowledged_at=None), request.viewer, "list")
     year = Period.ending_now(now, TREND_MONTHS)
     categories = [
         (name or UNKNOWN, _build_cells(counts, least))

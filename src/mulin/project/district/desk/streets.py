@@ -14,9 +14,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.core import gate
-from mulin.core.access.naming import names
+from mulin.core.access.naming import get_public_actor_names
 from mulin.core.exports import NOBODY
-from mulin.core.pages import Request, page
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Cell, Column, Export, Link, Listing, Record, serve_list, serve_record
 from mulin.project.district import actions, forms
 from mulin.project.district.desk.cells import describe_night, describe_state
@@ -41,7 +41,7 @@ MEANINGS = {
 }
 
 
-@page(verb=SEE, or_verb=RUN, post=True)
+@declare_page_access(verb=SEE, or_verb=RUN, post=True)
 def list_streets(request: Request) -> HttpResponse:
     """List the district's sub-districts, with removed ones last."""
     by, now = request.viewer, timezone.now()
@@ -63,7 +63,7 @@ def list_streets(request: Request) -> HttpResponse:
             note=_("区里只读到件数、每日校验码、备份情况和公开的工作法，读不到居民的姓名和诉求内容。"),
             icon="plus",
         )
-    rows = gate.visible(Street.objects.order_by("position", "pk"), by, "list").defer("figures", "distances")
+    rows = gate.filter_visible(Street.objects.order_by("position", "pk"), by, "list").defer("figures", "distances")
     listing = Listing(
         title=TITLE,
         rows=sorted(rows, key=lambda street: street.removed_at is not None),
@@ -102,10 +102,10 @@ def _describe_street(street: Street) -> dict[str, Any]:
     }
 
 
-@page(verb=SEE, or_verb=RUN, post=True)
+@declare_page_access(verb=SEE, or_verb=RUN, post=True)
 def show_street(request: Request, uuid: UUID) -> HttpResponse:
     """Show one sub-district with its alarms and witnessed check codes."""
-    street = gate.get(Street.objects.all(), request.viewer, "read", uuid=uuid)
+    street = gate.get_visible_or_404(Street.objects.all(), request.viewer, "read", uuid=uuid)
     how: dict[str, Any] = {"street": street, "by": request.viewer}
     now, listed = timezone.now(), street.removed_at is None
     offered = {
@@ -148,11 +148,11 @@ def show_street(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, record, offered if holds(request.viewer, RUN) else {})
 
 
-@page(verb=SEE, or_verb=RUN, post=True)
+@declare_page_access(verb=SEE, or_verb=RUN, post=True)
 def show_alarm(request: Request, uuid: UUID) -> HttpResponse:
     """Show an alarm about a sub-district's history, with the form to acknowledge it."""
     by = request.viewer
-    alarm = gate.get(Alarm.objects.select_related("street"), by, "read", uuid=uuid)
+    alarm = gate.get_visible_or_404(Alarm.objects.select_related("street"), by, "read", uuid=uuid)
     acknowledge = Action(
         _("确认告警"),
         lambda form: actions.acknowledge_alarm(alarm=alarm, by=by, now=timezone.now(), **form.cleaned_data),
@@ -170,7 +170,7 @@ def show_alarm(request: Request, uuid: UUID) -> HttpResponse:
             **_describe_street(alarm.street),
             "alarm": alarm,
             "meaning": MEANINGS[Alarm.Kind(alarm.kind)],
-            "who": names([alarm.acknowledged_by]).get(alarm.acknowledged_by, ""),
+            "who": get_public_actor_names([alarm.acknowledged_by]).get(alarm.acknowledged_by, ""),
         },
     )
     return serve_record(request, record, {"acknowledge": acknowledge}, next_step="acknowledge")

@@ -14,10 +14,10 @@ from mulin.apps.reports.queries.overview import TREND_MONTHS, Period
 from mulin.apps.voice.queries.facts import moment
 from mulin.apps.voice.rules import month as months
 from mulin.core.access.models import ApiKey
-from mulin.core.records.days import local_day
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Day, Entry
 from mulin.core.refusals import Refusal
-from mulin.portal.api.declaring import Answer, BadQuestion, Parameter, endpoint
+from mulin.portal.api.declaring import ApiResult, BadQuestion, Parameter, api_endpoint
 from mulin.project.district import shapes
 from mulin.project.district.entry_text import get_top_place
 from mulin.project.district.models import Offer
@@ -26,12 +26,12 @@ from mulin.project.district.validation import InvalidAnswerError, conform_to_sch
 from mulin.project.upkeep.facts import gather
 
 MOST_CARDS = 200
-keyed = partial(endpoint, scope=ApiKey.Scope.DISTRICT)
+keyed = partial(api_endpoint, scope=ApiKey.Scope.DISTRICT)
 
 
 def _read_month(given: Mapping[str, Any], name: str, now: datetime) -> months.Month:
     """Parse a month query parameter, defaulting to the current month."""
-    return months.Month(months.read(given.get(name, f"{local_day(now):%Y-%m}")[:7]))
+    return months.Month(months.read(given.get(name, f"{to_local_date(now):%Y-%m}")[:7]))
 
 
 def _get_hash(seq: int) -> str | None:
@@ -44,11 +44,11 @@ def _get_hash(seq: int) -> str | None:
     summary=gettext_lazy("是哪个街道、什么版本，最近的备份和核对。"),
     schema=shapes.STATUS,
 )
-def status(given: Mapping[str, Any], now: datetime) -> Answer:  # noqa: ARG001
+def status(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return the sub-district's identity, version and last backup, restore drill and verification."""
     top, facts = get_top_place(), gather(now)
     backup, drill, verified = facts.backup, facts.drill, facts.verified
-    return Answer(
+    return ApiResult(
         {
             "format": shapes.FORMAT,
             "made_at": moment(now),
@@ -72,13 +72,13 @@ def status(given: Mapping[str, Any], now: datetime) -> Answer:  # noqa: ARG001
     schema=shapes.HISTORY,
     parameters=(Parameter("entry", "An entry whose hash is wanted as `entry_hash`.", {**shapes.COUNT, "default": 0}),),
 )
-def history(given: Mapping[str, Any], now: datetime) -> Answer:  # noqa: ARG001
+def history(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return the register's head and every daily check code (about 16 KB a year), since any may have changed."""
     days = [
         {"day": day.isoformat(), "code": code} for day, code in Day.objects.order_by("date").values_list("date", "code")
     ]
     head = Entry.objects.order_by("-seq").values("seq", "hash").first()
-    return Answer({"days": days, "head": head, "entry_hash": _get_hash(given["entry"])})
+    return ApiResult({"days": days, "head": head, "entry_hash": _get_hash(given["entry"])})
 
 
 @keyed(
@@ -95,10 +95,10 @@ def history(given: Mapping[str, Any], now: datetime) -> Answer:  # noqa: ARG001
         ),
     ),
 )
-def figures(given: Mapping[str, Any], now: datetime) -> Answer:
+def figures(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return case counts by month and category, as numerators and denominators, however small."""
     period = Period.ending_now(_read_month(given, "last", now).start, given["months"])
-    return Answer(counting.count_figures(period, now))
+    return ApiResult(counting.count_figures(period, now))
 
 
 @keyed(
@@ -108,9 +108,9 @@ def figures(given: Mapping[str, Any], now: datetime) -> Answer:
     schema=shapes.DISTANCES,
     parameters=(Parameter("month", "The answer is of the last kept month that is not after this one.", shapes.MONTH),),
 )
-def distances(given: Mapping[str, Any], now: datetime) -> Answer:
+def distances(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the "four distances" indicators of the whole sub-district, never of one community."""
-    return Answer(counting.count_distances(_read_month(given, "month", now).first, now))
+    return ApiResult(counting.count_distances(_read_month(given, "month", now).first, now))
 
 
 def _describe_offer(offer: Offer) -> dict[str, Any]:
@@ -123,12 +123,12 @@ def _describe_offer(offer: Offer) -> dict[str, Any]:
     summary=gettext_lazy("本街道公开的工作法，以及区里推荐的工作法办得怎样。"),
     schema=shapes.METHODS,
 )
-def method_cards(given: Mapping[str, Any], now: datetime) -> Answer:  # noqa: ARG001
+def method_cards(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return the sub-district's public method card files and the state of each card offered by the district."""
     own = methods.shown().filter(home="").order_by("-pk")[:MOST_CARDS]
-    return Answer(
+    return ApiResult(
         {
-            "files": [methods.as_file(one, local_day(now)).decode() for one in own],
+            "files": [methods.as_file(one, to_local_date(now)).decode() for one in own],
             "offers": [_describe_offer(one) for one in Offer.objects.defer("file").order_by("pk")],
         }
     )
@@ -141,11 +141,11 @@ def method_cards(given: Mapping[str, Any], now: datetime) -> Answer:  # noqa: AR
     schema=shapes.OFFER,
     body=shapes.SENT_CARD,
 )
-def offer_card(given: Mapping[str, Any], now: datetime) -> Answer:
+def offer_card(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Accept a method card offered by the district; sending the same revision again changes nothing."""
     try:
         file = conform_to_schema(given["body"], shapes.SENT_CARD)["file"]
-        return Answer(_describe_offer(offers.receive_offer(file=file, now=now)))
+        return ApiResult(_describe_offer(offers.receive_offer(file=file, now=now)))
     except InvalidAnswerError as error:
         raise BadQuestion(str(gettext_lazy("%(name)s 写得不对。") % {"name": "file"})) from error
     except Refusal as refusal:

@@ -20,10 +20,10 @@ from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import Which
 from mulin.apps.voice.rules.state import Result
 from mulin.core import measuring
-from mulin.core.measured import Book, Sum
+from mulin.core.measured import IndicatorCell, IndicatorHistory
 from mulin.core.records import definitions
-from mulin.core.records.days import local_day
-from mulin.core.records.definitions import DISTANCES, Shape, Span, shifted
+from mulin.core.records.days import to_local_date
+from mulin.core.records.definitions import DISTANCES, Aggregation, MonthRange, shift_month
 from mulin.project.district.shapes import MONTHLY, STANDING
 
 ALL = Q()
@@ -41,7 +41,7 @@ def _by_month(rows: QuerySet[Any], column: str, period: Period, *, days: bool = 
 
 def _list_parts(period: Period, now: datetime) -> Iterator[Part]:
     """Yield the querysets and conditions to count, the same as on the sub-district's overview and rates pages."""
-    figures, numbers = build_figures(local_day(now)), [month.number for month in period.months]
+    figures, numbers = build_figures(to_local_date(now)), [month.number for month in period.months]
     yield _by_month(figures["opened"].rows, "opened_at", period), "category", {"opened": ALL}
     yield _by_month(figures["delivered"].rows, "delivered_at", period), "matter__category", {"delivered": ALL}
     due = _by_month(figures["due"].rows, "due_on", period, days=True)
@@ -86,7 +86,7 @@ def count_figures(period: Period, now: datetime) -> dict[str, Any]:
     requests = Voice.objects.aggregate(**heard, waiting=Count("pk", filter=Q(state=Voice.State.WAITING)))
     return {
         "months": [month.text for month in period.months],
-        "least": rates.least_on(local_day(now)),
+        "least": rates.least_on(to_local_date(now)),
         "categories": [
             {"code": one.code, "name": one.name, "name_en": one.name_en} for one in categories.known().values()
         ],
@@ -97,11 +97,11 @@ def count_figures(period: Period, now: datetime) -> dict[str, Any]:
     }
 
 
-def _describe_sum(cell: Sum) -> dict[str, int | None]:
+def _describe_sum(cell: IndicatorCell) -> dict[str, int | None]:
     return {"good": cell.good, "n": cell.n, "silent": cell.silent, "median": cell.value}
 
 
-def _count_amounts(one: definitions.Definition, span: Span) -> list[dict[str, int]]:
+def _count_amounts(one: definitions.IndicatorDefinition, span: MonthRange) -> list[dict[str, int]]:
     """Count how often each value occurs, because a combined median cannot be computed from separate medians."""
     amounts: Counter[int] = Counter()
     for case, times in Counter(one.count(span)).items():
@@ -112,14 +112,14 @@ def _count_amounts(one: definitions.Definition, span: Span) -> list[dict[str, in
 
 def count_distances(wanted: date, now: datetime) -> dict[str, Any]:
     """Return the sub-district's stored "four distances" indicators for the last month not after `wanted`."""
-    month = measuring.latest(min(shifted(wanted, 1), local_day(now)))
+    month = measuring.find_latest_stored_month(min(shift_month(wanted, 1), to_local_date(now)))
     if month is None:
         return {"month": None, "figures": []}
-    counted = [one for one in definitions.holding(month) if one.heading in DISTANCES]
-    book, figures = Book(month, counted), []
+    counted = [one for one in definitions.list_indicators_in_force(month) if one.heading in DISTANCES]
+    book, figures = IndicatorHistory(month, counted), []
     for one in counted:
         if count := book.find_current_count(one):
-            top, has_amounts = book.top.path, one.shape is Shape.MEDIAN and count.version == one.version
+            top, has_amounts = book.top.path, one.shape is Aggregation.MEDIAN and count.version == one.version
             again = count.again[top] if count.again and count.again[top] != count[top] else None
             figures.append(
                 {
@@ -130,7 +130,7 @@ def count_distances(wanted: date, now: datetime) -> dict[str, Any]:
                     "last": count.last.isoformat(),
                     "kept": _describe_sum(count[top]),
                     "recounted": again and _describe_sum(again),
-                    "amounts": _count_amounts(one, Span(count.first, count.last)) if has_amounts else [],
+                    "amounts": _count_amounts(one, MonthRange(count.first, count.last)) if has_amounts else [],
                 }
             )
     return {"month": f"{month:%Y-%m}", "figures": figures}

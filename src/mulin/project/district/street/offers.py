@@ -13,8 +13,8 @@ from mulin.apps.press.rules import method_file
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.core.records.locking import locked_or_404
-from mulin.core.refusals import Changed, need
+from mulin.core.records.locking import lock_row_or_404
+from mulin.core.refusals import Changed, require
 from mulin.project.district.entry_text import get_top_place, lock_district
 from mulin.project.district.models import Offer, OfferState
 from mulin.project.district.policies import PUBLISH
@@ -37,7 +37,7 @@ def receive_offer(*, file: str, now: datetime) -> Offer:
         if offer.revision >= sent.revision:
             return offer
         waiting = Offer.objects.filter(state=OfferState.WAITING).exclude(card=sent.uuid)
-        need(waiting.count() < MOST_WAITING, _("等街道决定的工作法太多了，请以后再推荐。"))
+        require(waiting.count() < MOST_WAITING, _("等街道决定的工作法太多了，请以后再推荐。"))
         offer.place_path, offer.received_at = get_top_place().path, now
         offer.revision, offer.title, offer.file = sent.revision, sent.card.title, file
         offer.state = OfferState.TAKEN if _find_here(sent.uuid, sent.revision) else OfferState.WAITING
@@ -48,8 +48,8 @@ def receive_offer(*, file: str, now: datetime) -> Offer:
 def accept_offer(*, offer: Offer, based_on: int, place: Place, by: Viewer, now: datetime) -> Method:
     """Import an offered method card with its origin; `based_on` is the revision that the user saw."""
     with transaction.atomic():
-        offer = locked_or_404(Offer, pk=offer.pk)
-        gate.need(by, PUBLISH, offer)
+        offer = lock_row_or_404(Offer, pk=offer.pk)
+        gate.require_permission(by, PUBLISH, offer)
         if offer.revision != based_on:
             raise Changed(_("区里刚送来这条工作法的新一稿。请返回看过，再导入。"))
         method = _find_here(offer.card, offer.revision)
@@ -61,5 +61,5 @@ def accept_offer(*, offer: Offer, based_on: int, place: Place, by: Viewer, now: 
 
 def decline_offer(*, offer: Offer, by: Viewer) -> None:
     """Remove an offered method card from the task list; it can still be imported later."""
-    gate.need(by, PUBLISH, offer)
+    gate.require_permission(by, PUBLISH, offer)
     Offer.objects.filter(pk=offer.pk, state=OfferState.WAITING).update(state=OfferState.DECLINED)

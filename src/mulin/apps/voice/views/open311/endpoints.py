@@ -25,11 +25,11 @@ from mulin.apps.voice.views.open311 import reading
 from mulin.apps.voice.views.open311.answers import TYPES, Wrong, answer, errors, format_of, split
 from mulin.core.access import limits
 from mulin.core.access.models import ApiKey
-from mulin.core.access.queries import key_by_token
-from mulin.core.pages import Request, page
+from mulin.core.access.queries import find_api_key_by_token
+from mulin.core.pages import Request, declare_page_access
 from mulin.core.places.models import Place
-from mulin.core.places.queries import street
-from mulin.core.records.locking import passing
+from mulin.core.places.queries import find_subdistrict
+from mulin.core.records.locking import is_transient_error
 from mulin.core.refusals import Refusal
 
 SPECIFICATION = "http://wiki.open311.org/GeoReport_v2"
@@ -62,7 +62,7 @@ def method(*, post: bool = False) -> Callable[[Method], Method]:
             except Wrong as wrong:
                 response = errors(form, wrong)
             except (DatabaseError, InterfaceError) as fault:
-                if not passing(fault):
+                if not is_transient_error(fault):
                     raise
                 said = _("存东西的地方一时连不上，收下了没有还说不准。请过一分钟原样再递，不会记成两条。")
                 response = errors(form, Wrong(503, said))
@@ -72,13 +72,13 @@ def method(*, post: bool = False) -> Callable[[Method], Method]:
                 response["Access-Control-Allow-Origin"] = "*"
             return response
 
-        return page(everybody=True, post=post, program=True)(guarded)
+        return declare_page_access(everybody=True, post=post, program=True)(guarded)
 
     return wrap
 
 
 def _street() -> Place:
-    found = street()
+    found = find_subdistrict()
     if found is None:
         raise Wrong(404, _("这里还没有建好街道。"))
     return found
@@ -192,7 +192,7 @@ def _key(post: QueryDict, *, testing: bool) -> ApiKey:
     token = reading.clean(post.get("api_key", ""))
     if not token:
         raise Wrong(403, _("缺 api_key。"))
-    key = key_by_token(token)
+    key = find_api_key_by_token(token)
     if key is None:
         raise Wrong(403, _("api_key 不对，或者已经作废。"))
     if key.scope != ApiKey.Scope.POST and not testing:
@@ -204,7 +204,7 @@ def _post(request: Request, whole: Place, form: str, *, testing: bool) -> HttpRe
     now = timezone.now()
     post = _sent(request)
     key = _key(post, testing=testing)
-    if not limits.hit(f"open311:{key.uuid}", limit=A_MINUTE, window=timedelta(minutes=1), now=now):
+    if not limits.consume_attempt(f"open311:{key.uuid}", limit=A_MINUTE, window=timedelta(minutes=1), now=now):
         raise Wrong(429, _("这个程序一分钟里递得太多了，请过一分钟再递；已经收下的都在。"))
     reading.check_jurisdiction(reading.clean(post.get("jurisdiction_id", "")), whole, request.get_host())
     sent, sure = reading.read_post(post, whole)

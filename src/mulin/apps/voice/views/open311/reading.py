@@ -16,7 +16,7 @@ from mulin.apps.voice.queries.locating import Sure, locate
 from mulin.apps.voice.queries.requests import CLOSED, OPEN, Asked, as_service
 from mulin.apps.voice.rules.geo_services import Service, answers
 from mulin.apps.voice.views.open311.answers import Wrong
-from mulin.core.places.geometry import Point, e7
+from mulin.core.places.geometry import Point, parse_degrees
 from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal
 
@@ -139,7 +139,7 @@ def _point(post: QueryDict, wrong: list[str]) -> Point | None:
         wrong.append(_("lat 和 long 要一起给。"))
         return None
     try:
-        return e7(lon, 180), e7(lat, 90)
+        return parse_degrees(lon, 180), parse_degrees(lat, 90)
     except Refusal as refusal:
         wrong.append(str(refusal))
         return None
